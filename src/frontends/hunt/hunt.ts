@@ -25,7 +25,7 @@ import { ProgressMeter } from '../io/progress-meter.ts';
 import { SignalHandler } from '../io/signals.ts';
 import type { Code } from '../labs/index.ts';
 import { parseHuntRequest } from './parse-request.ts';
-import { WorkerPool } from './worker-pool.ts';
+import { BATCH_SIZE, WorkerPool } from './worker-pool.ts';
 
 /** The unvalidated arguments of `cap-tutor hunt`. */
 export interface HuntArgs extends Readonly<Partial<Record<HuntOptionName, string>>> {
@@ -41,6 +41,10 @@ export interface HuntArgs extends Readonly<Partial<Record<HuntOptionName, string
 
 /** Upper limit on worker threads, each of which needs about 50 MB. */
 const MAX_JOBS = 64;
+/** How often the main thread looks for a signal and updates the progress while the workers search. */
+const POLL_INTERVAL_MS = 50;
+/** The first `name=value` after a space, and all that follows. The group keeps it in the result of `split`. */
+const TRAILING_SETTINGS = /(\s[^\s=]+\s*=.*)/;
 
 /**
  * Searches random runs for a violation of a property. Returns the exit code, which is 1 if a
@@ -59,20 +63,25 @@ export async function runHuntCommand(args: HuntArgs): Promise<number> {
   if (isProblem(hunt)) return reportUsageError(hunt);
   const outputProblem = args.output === undefined ? undefined : checkWritable(args.output);
   if (outputProblem !== undefined) return reportUsageError(outputProblem);
-  return runSearch(hunt, request, Math.min(jobs, Math.ceil(hunt.bounds.runs / 16)), args);
+
+  const batchCount = Math.ceil(hunt.bounds.runs / BATCH_SIZE);
+  return runSearch(hunt, request, Math.min(jobs, batchCount), args);
 }
 
+/** The arguments of the `use` command for the hunted cluster, such as `etcd nodes=a,b,c`. */
 function clusterOf({ code, system = code === undefined ? 'etcd' : LEARNER_SYSTEM, nodes }: HuntArgs): string {
   if (nodes === undefined) return system;
   // Settings may follow the nodes, as they do in `use`.
-  const [names = '', settings = ''] = nodes.split(/(\s[^\s=]+\s*=.*)/);
+  const [names = '', settings = ''] = nodes.split(TRAILING_SETTINGS);
   return `${system} nodes=${splitList(names).join(',')}${settings}`;
 }
 
+/** Drops the problem's position, since there is no source line to show it in. */
 function reportUsageError(problem: Problem): number {
   return reportProblem(problem.at === undefined ? problem : new Problem(problem.what, problem.remedy));
 }
 
+/** Worker threads search, each parsing `request` into its own copy of `hunt`. This thread shrinks what they find. */
 async function runSearch(hunt: HuntConfig, request: HuntRequest, jobs: number, args: HuntArgs): Promise<number> {
   const meter = new HuntProgressMeter(process.stderr);
   const signals = new SignalHandler((code) => {
@@ -90,9 +99,11 @@ async function runSearch(hunt: HuntConfig, request: HuntRequest, jobs: number, a
     const progressTimer = setInterval(() => {
       if (signals.exitCode !== undefined) pool.stop();
       meter.showRuns(results.tally, hunt.bounds.runs);
-    }, 50);
+    }, POLL_INTERVAL_MS);
     await pool.run({ request, code: args.code }).finally(() => clearInterval(progressTimer));
     meter.clear();
+
+    // There is no `end` if a signal stopped the pool first.
     const end: HuntTermination = results.end ?? { kind: 'none', because: 'stopped' };
     if (end.kind === 'broken') return reportInternalError(end);
     const shrunk = end.kind === 'found' ? await shrinkCounterexample(hunt, end.found, meter, signals) : undefined;
@@ -134,6 +145,7 @@ async function shrinkCounterexample(
   }
 }
 
+/** Saves and prints the outcome, and returns the exit code. `shrunk` is set if a counterexample was found. */
 async function reportResult(
   hunt: HuntConfig,
   end: Exclude<HuntTermination, { kind: 'broken' }>,
@@ -147,6 +159,7 @@ async function reportResult(
     script === undefined || args.output === undefined
       ? {}
       : new DiskFiles().write(args.output, `${script.join('\n')}\n`, true);
+
   if (args.json) await print(`${toJsonLine(huntResultToJson(hunt, end, tally, shrunk))}\n`);
   else {
     const lines = script ?? (end.kind === 'none' ? describeNoViolation(hunt, end, tally).flatMap(wrapAsComment) : []);
@@ -154,6 +167,7 @@ async function reportResult(
     if (script !== undefined && args.output !== undefined && !isProblem(written))
       await print(formatReplayHint(args.output, args.code));
   }
+
   // Reported last, so that a failed write does not lose the counterexample.
   if (isProblem(written)) return reportUsageError(written);
   if (written.backup !== undefined) process.stderr.write(formatBackupNotice(written.backup));

@@ -24,19 +24,24 @@ export interface RunBatch {
   readonly to: number;
 }
 
+/** A worker's first message has this `from` and no results. It asks for the first batch. */
+export const WORKER_READY = -1;
+
 /** The results of a batch, up to the first counterexample or error. */
 export interface BatchResult {
   readonly from: number;
   readonly results: readonly SerializedRunResult[];
 }
 
+type FailedRun = Extract<RunOrError, { readonly error: string }>;
+type CompletedRun = Exclude<RunOrError, FailedRun>;
+
 /** A run's result without the system definition, whose functions cannot be sent between threads. */
 export type SerializedRunResult =
-  | Exclude<RunOrError, { readonly found: HuntCounterexample | undefined }>
-  | (Omit<Extract<RunOrError, { readonly events: number }>, 'found'> & {
-      readonly found: SerializedCounterexample | undefined;
-    });
+  | FailedRun
+  | (Omit<CompletedRun, 'found'> & { readonly found: SerializedCounterexample | undefined });
 
+/** A hunt's setups differ in their number of nodes, so that number and the seed are enough to restore `setup`. */
 interface SerializedCounterexample extends Omit<HuntCounterexample, 'setup'> {
   readonly nodes: number;
   readonly seed: number;

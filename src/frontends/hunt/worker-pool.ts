@@ -7,10 +7,11 @@ import {
   type HuntTask,
   type HuntWorkerData,
   type RunBatch,
+  WORKER_READY,
 } from './worker-messages.ts';
 
 /** Runs per batch: enough to make messaging cheap, and few enough to stop quickly. */
-const BATCH_SIZE = 16;
+export const BATCH_SIZE = 16;
 
 /** Workers run the CLI bundle itself with a hidden subcommand. */
 const DEFAULT_WORKER_ENTRY: WorkerEntryPoint = { file: new URL('./cli.js', import.meta.url), argv: ['hunt-worker'] };
@@ -29,15 +30,17 @@ export class WorkerPool {
   private readonly hunt: HuntConfig;
   private readonly results: RunResultCollector;
   private readonly workers: Worker[] = [];
+  /** Each worker's current run, in shared memory, so that it is known even if the worker dies. */
   private readonly currentRuns: Int32Array;
   /** The batches in progress, by worker index. */
   private readonly activeBatches = new Map<number, RunBatch>();
   private nextRun = 0;
-  /** Runs with this number or higher are not needed. */
+  /** Runs with this number or higher are not needed. It only ever falls. */
   private limit: number;
   /** True once the pool has finished, after which worker exits are expected. */
   private finished = false;
-  private resolve: () => void = () => {};
+  /** Sets `finished`, and lets `run` return. */
+  private finish: () => void = () => {};
 
   constructor(hunt: HuntConfig, results: RunResultCollector, jobs: number) {
     this.hunt = hunt;
@@ -49,7 +52,7 @@ export class WorkerPool {
   /** Resolves when all needed runs have completed, or when `stop` is called. */
   async run(task: HuntTask, entry: WorkerEntryPoint = DEFAULT_WORKER_ENTRY): Promise<void> {
     await new Promise<void>((resolve) => {
-      this.resolve = () => {
+      this.finish = () => {
         this.finished = true;
         resolve();
       };
@@ -61,7 +64,7 @@ export class WorkerPool {
   /** Stops assigning batches, without waiting for those in progress. */
   stop(): void {
     this.limit = 0;
-    this.resolve();
+    this.finish();
   }
 
   private start(index: number, task: HuntTask, { file, argv }: WorkerEntryPoint): void {
@@ -77,22 +80,29 @@ export class WorkerPool {
 
   private onBatchResult(index: number, worker: Worker, { from, results }: BatchResult): void {
     this.activeBatches.delete(index);
-    if (from >= 0) {
+    if (from !== WORKER_READY) {
       const last = results.at(-1);
-      if (last !== undefined && ('error' in last || last.found !== undefined))
-        this.limit = Math.min(this.limit, from + results.length);
+      const endsHunt = last !== undefined && ('error' in last || last.found !== undefined);
+      // Earlier batches must still complete, because one of them may end the hunt sooner.
+      if (endsHunt) this.limit = Math.min(this.limit, from + results.length);
       this.results.add(
         from,
         results.map((serialized) => deserializeRunResult(this.hunt, serialized)),
       );
     }
-    if (this.results.end !== undefined) this.limit = 0;
-    if (this.nextRun < this.limit) {
-      const batch = { from: this.nextRun, to: Math.min(this.nextRun + BATCH_SIZE, this.limit) };
-      this.nextRun = batch.to;
-      this.activeBatches.set(index, batch);
-      worker.postMessage(batch);
-    } else if (this.activeBatches.size === 0 || this.results.end !== undefined) this.resolve();
+
+    // The collector counts runs in order, and sets `end` once the outcome is certain.
+    const isDecided = this.results.end !== undefined;
+    if (isDecided) this.limit = 0;
+    if (this.nextRun < this.limit) this.assignBatch(index, worker);
+    else if (this.activeBatches.size === 0 || isDecided) this.finish();
+  }
+
+  private assignBatch(index: number, worker: Worker): void {
+    const batch = { from: this.nextRun, to: Math.min(this.nextRun + BATCH_SIZE, this.limit) };
+    this.nextRun = batch.to;
+    this.activeBatches.set(index, batch);
+    worker.postMessage(batch);
   }
 
   /** Handles an unexpected worker exit, caused by running out of memory or by an uncaught error. */
@@ -102,6 +112,6 @@ export class WorkerPool {
     this.activeBatches.delete(index);
     this.limit = 0;
     this.results.end ??= { kind: 'broken', at: run + 1, error: message };
-    this.resolve();
+    this.finish();
   }
 }

@@ -8,6 +8,7 @@ import {
   type RunBatch,
   type SerializedRunResult,
   serializeRunResult,
+  WORKER_READY,
 } from './worker-messages.ts';
 
 /**
@@ -33,7 +34,7 @@ export async function runHuntWorker(): Promise<boolean> {
       }
       port.postMessage({ from, results } satisfies BatchResult);
     });
-    port.postMessage({ from: -1, results: [] } satisfies BatchResult);
+    port.postMessage({ from: WORKER_READY, results: [] } satisfies BatchResult);
   });
   return true;
 }

@@ -6,8 +6,9 @@ import { dryRun } from '../../session/run-statement.ts';
 import type { SessionApi } from '../../session/types.ts';
 
 /**
- * The command that a prompt would offer for a refused line, or an empty string. In a script that
- * has not started, `earlier` holds the statements that lead to the line's cluster.
+ * The command that a prompt would offer for a refused line, or an empty string. The advice depends on the cluster. In a
+ * script that has not started, `earlier` holds the statements before the line, and those from the last `use` on are run
+ * on a fork to get that cluster. There is no advice if that would take long.
  */
 export function formatAdvice(
   line: string,

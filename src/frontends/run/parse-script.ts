@@ -22,7 +22,7 @@ export function locateStatements(statements: readonly Statement[], origin: Sourc
 export interface ParsedScript {
   readonly statements: readonly LocatedStatement[];
   readonly problems: readonly { readonly problem: Problem; readonly origin: SourceLine }[];
-  /** The line at which a time or memory limit ended the parsing. */
+  /** The line at which `shouldStop` ended the parsing, for example at a time or memory limit. */
   readonly stoppedAt?: SourceLine;
 }
 
@@ -38,6 +38,7 @@ export async function parseScript(
 ): Promise<ParsedScript> {
   const statements: LocatedStatement[] = [];
   const problems: { problem: Problem; origin: SourceLine }[] = [];
+  // `session.parse` updates this at each `use`.
   const scope = { system: session.system };
   for (const [i, raw] of text.split('\n').entries()) {
     const source = raw.endsWith('\r') ? raw.slice(0, -1) : raw;
@@ -45,19 +46,22 @@ export async function parseScript(
     await yieldToEventLoop();
     if (shouldStop(problems.length)) return { statements: [], problems, stoppedAt: origin };
     const parsed = session.parse(source, scope, { file, line: i + 1 });
-    // A valid script runs whatever its name, so the extension matters only after an error.
-    if (isProblem(parsed) && hasMarkdownName(file)) {
-      const path = quoteForShell(file);
-      const remedy = `test it with \`cap-tutor verify ${path}\` or show it with \`cap-tutor present ${path}\``;
-      return {
-        statements: [],
-        problems: [{ problem: new Problem('`run` takes a script, but this file is Markdown', remedy), origin }],
-      };
+    if (!isProblem(parsed)) {
+      pushAll(statements, locateStatements(parsed, origin));
+      continue;
     }
-    if (isProblem(parsed) && problems.length === MAX_PARSE_ERRORS)
+
+    // A valid script runs whatever its name, so the extension matters only after an error.
+    if (hasMarkdownName(file)) return { statements: [], problems: [{ problem: explainMarkdownFile(file), origin }] };
+    if (problems.length === MAX_PARSE_ERRORS)
       return { statements, problems: [...problems, { problem: TOO_MANY_ERRORS, origin }] };
-    if (isProblem(parsed)) problems.push({ problem: parsed, origin });
-    else pushAll(statements, locateStatements(parsed, origin));
+    problems.push({ problem: parsed, origin });
   }
   return { statements, problems };
+}
+
+function explainMarkdownFile(file: string): Problem {
+  const path = quoteForShell(file);
+  const remedy = `test it with \`cap-tutor verify ${path}\` or show it with \`cap-tutor present ${path}\``;
+  return new Problem('`run` takes a script, but this file is Markdown', remedy);
 }

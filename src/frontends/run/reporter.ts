@@ -74,6 +74,7 @@ export function withLoadedReplies(reply: CommandReply, origin: SourceLine): read
 /** Returns the test case for a reply's own command, if it has one. */
 export function testCasesOf(reply: CommandReply, origin: SourceLine): TestCase[] {
   const { problem } = reply;
+  // The other rows are of background operations that ended meanwhile. `held` is set only on the row of an `expect`.
   const result = reply.rows.find((row) => row.n === reply.n);
   if (problem !== undefined) return [errorTestCase(problem, origin, originalTextOf(reply.statement))];
   return result?.held === undefined ? [] : [expectationTestCase(result, result.held, reply, origin)];

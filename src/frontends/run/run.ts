@@ -57,6 +57,22 @@ interface PreparedScript {
   readonly remainingMs: number;
 }
 
+/**
+ * Why a script has no more commands to run. `end of input` includes input that cannot be read any further, and
+ * `interrupted` means a signal, or the time or memory limit.
+ */
+type ScriptEnd = 'end of input' | 'quit' | 'interrupted';
+
+/** `setTimeout` cannot wait this long, which is about 25 days. */
+const TIMER_LIMIT_MS = 2 ** 31;
+
+/**
+ * Parses all scripts, and then runs each in its own session. Results go to the reporter, which writes standard output
+ * in the chosen format. Errors go to standard error too.
+ *
+ * To start sooner, it loads only the systems that a script may need, and the analysis commands (`check`, `why`, `play`
+ * and `hunt`) only on demand.
+ */
 class ScriptRunner {
   private readonly options: RunOptions;
   private readonly reporter: Reporter;
@@ -66,16 +82,20 @@ class ScriptRunner {
   private readonly analysis = new LazyAnalysis();
   private readonly observer: JobObserver;
   private readonly exitCodes = new Set<number>();
-  /** The wall-clock deadline of the current script. */
+
+  /** The wall-clock deadline of the script being parsed or run. Its clock stops while other scripts have their turn. */
   private deadlineMs = Number.POSITIVE_INFINITY;
   /** True if the current script exceeded the time or memory limit. */
   private limitReached = false;
   /** The source line of the most recently started command. */
   private currentLine: SourceLine = { file: '', line: 1, source: '' };
+
+  // For the summary of all scripts that ends the text format.
+
   /** The place and text of each failed expectation. */
   private readonly failures: string[] = [];
-  private failed = 0;
-  private expectations = 0;
+  private failedCount = 0;
+  private expectationCount = 0;
 
   constructor(options: RunOptions) {
     this.options = options;
@@ -103,9 +123,9 @@ class ScriptRunner {
     this.reporter.finish(exitCode !== undefined);
     await waitForDrain(process.stdout);
     this.signals.release();
-    if (this.failed > 0 && this.options.format === 'text') {
+    if (this.failedCount > 0 && this.options.format === 'text') {
       for (const failure of this.failures) process.stderr.write(`${sanitizeForTerminal(failure)}\n`);
-      process.stderr.write(`cap-tutor: ${this.failed} of ${this.expectations} expectations failed\n`);
+      process.stderr.write(`cap-tutor: ${this.failedCount} of ${this.expectationCount} expectations failed\n`);
     }
     return exitCode ?? mostSevereExitCode(this.exitCodes);
   }
@@ -127,21 +147,27 @@ class ScriptRunner {
       }
       await loadSystems(text ?? '');
       this.deadlineMs = performance.now() + (this.options.limitMs ?? Number.POSITIVE_INFINITY);
-      prepared.push({ file, ...(await this.openScript(file, text)), remainingMs: this.deadlineMs - performance.now() });
+      const { session, parsed } = await this.openScript(file, text);
+      prepared.push({ file, session, parsed, remainingMs: this.deadlineMs - performance.now() });
     }
+
     for (const { file, parsed, session } of prepared) {
-      if (parsed === undefined || parsed.problems.length === 0) continue;
-      this.reporter.begin(file, this.options.scripts.length > 1);
-      for (const { problem, origin } of parsed.problems) {
-        this.reportLineError(problem, origin);
-        const earlier = parsed.statements.flatMap((other) =>
-          other.origin.line < origin.line ? (other.statement ?? []) : [],
-        );
-        await this.printAdvice(origin.source, problem, session, earlier);
-      }
-      this.reporter.end(undefined);
+      if (parsed !== undefined && parsed.problems.length > 0) await this.reportParseErrors(file, parsed, session);
     }
+    // Every reported error has recorded an exit code.
     return this.exitCodes.size > 0 ? undefined : prepared;
+  }
+
+  private async reportParseErrors(file: string, parsed: ParsedScript, session: SessionApi): Promise<void> {
+    this.reporter.begin(file, this.options.scripts.length > 1);
+    for (const { problem, origin } of parsed.problems) {
+      this.reportLineError(problem, origin);
+      const earlier = parsed.statements
+        .filter((other) => other.origin.line < origin.line)
+        .flatMap(({ statement }) => statement ?? []);
+      await this.printAdvice(origin.source, problem, session, earlier);
+    }
+    this.reporter.end(undefined);
   }
 
   /**
@@ -171,25 +197,24 @@ class ScriptRunner {
     this.currentLine = { file, line: 1, source: '' };
     this.limitReached = false;
     this.deadlineMs = performance.now() + remainingMs;
-    const stopped =
+    const end =
       parsed === undefined ? await this.runStandardInput(session) : await this.runParsedScript(session, parsed);
-    if (stopped !== 'interrupted') {
+    if (end !== 'interrupted') {
+      // Closing waits for the operations that are still running in the background.
       const reply = await this.runJob(session.close());
       if (reply !== undefined) this.reportReply(reply, { file, line: 0, source: '' });
       else if (this.signals.exitCode === undefined) this.reportLimit('pending operations were abandoned');
     }
+
     const { held, failed } = session.expectations;
-    this.failed += failed;
-    this.expectations += held + failed;
+    this.failedCount += failed;
+    this.expectationCount += held + failed;
     const { system, seed, commands, nowUs } = session;
     const summary = { system, seed, commands, held, failed, nowUs, ...(this.limitReached ? { limit: true } : {}) };
     this.reporter.end(this.signals.exitCode === undefined ? summary : undefined);
   }
 
-  private async runParsedScript(
-    session: SessionApi,
-    { statements, stoppedAt }: ParsedScript,
-  ): Promise<'quit' | 'interrupted' | undefined> {
+  private async runParsedScript(session: SessionApi, { statements, stoppedAt }: ParsedScript): Promise<ScriptEnd> {
     if (stoppedAt === undefined) return this.runStatements(session, statements);
     this.currentLine = stoppedAt;
     this.reportLimit('the script was still being parsed, and no command was run');
@@ -204,10 +229,7 @@ class ScriptRunner {
     this.reportLineError(new Problem(`${what}; ${consequence}`, remedy, at), this.currentLine, EXIT_CODE.undecided);
   }
 
-  private async runStatements(
-    session: SessionApi,
-    statements: readonly LocatedStatement[],
-  ): Promise<'quit' | 'interrupted' | undefined> {
+  private async runStatements(session: SessionApi, statements: readonly LocatedStatement[]): Promise<ScriptEnd> {
     for (const { statement, origin } of statements) {
       if (statement === undefined) {
         session.recordComment(origin.source);
@@ -215,39 +237,46 @@ class ScriptRunner {
         await waitForDrain(process.stdout);
         continue;
       }
+
       this.currentLine = origin;
       this.reporter.command?.(session.commands + 1, statement);
       const reply = await this.runJob(session.execute(statement, origin.line));
       if (reply === undefined) {
-        const command = statement.text.slice(0, 200);
-        const location = `${origin.file}:${origin.line}`;
-        if (this.signals.exitCode === undefined) this.reportLimit(`cancelled: ${command}`, statement.place);
-        else
-          process.stderr.write(
-            formatErrorMessage(new Problem(`interrupted; the command on ${location} was cancelled: ${command}`)),
-          );
+        this.reportCancelled(statement, origin);
         return 'interrupted';
       }
+
       this.reportReply(reply, origin);
       if (reply.problem !== undefined) await this.printAdvice(originalTextOf(statement), reply.problem, session);
       await waitForDrain(process.stdout);
       if (reply.quit === true) return 'quit';
     }
-    return undefined;
+    return 'end of input';
+  }
+
+  /** A command is cancelled by a signal, or else by the time or memory limit. */
+  private reportCancelled(statement: Statement, origin: SourceLine): void {
+    const command = statement.text.slice(0, 200);
+    if (this.signals.exitCode === undefined) {
+      this.reportLimit(`cancelled: ${command}`, statement.place);
+      return;
+    }
+    const message = `interrupted; the command on ${origin.file}:${origin.line} was cancelled: ${command}`;
+    process.stderr.write(formatErrorMessage(new Problem(message)));
   }
 
   /** Runs lines as they arrive. An invalid line is reported, and later lines still run. */
-  private async runStandardInput(session: SessionApi): Promise<'quit' | 'interrupted' | undefined> {
+  private async runStandardInput(session: SessionApi): Promise<ScriptEnd> {
     // Node treats a directory on standard input as an empty file.
     if (fstatSync(0).isDirectory()) {
       this.reportFileError(new Problem('standard input cannot be read: it is a directory'));
-      return undefined;
+      return 'end of input';
     }
 
-    // The deadline is not polled while waiting for input, so a timer enforces it. Timers are
-    // limited to about 24 days.
+    // The deadline is not polled while waiting for input, so a timer enforces it. Destroying the stream makes
+    // the read throw ERR_STREAM_PREMATURE_CLOSE.
     const { limitMs = Number.POSITIVE_INFINITY } = this.options;
-    const timer = limitMs < 2 ** 31 ? setTimeout(() => process.stdin.destroy(), limitMs) : undefined;
+    const timer = limitMs < TIMER_LIMIT_MS ? setTimeout(() => process.stdin.destroy(), limitMs) : undefined;
     try {
       return await this.runInputLines(session);
     } catch (error) {
@@ -258,24 +287,24 @@ class ScriptRunner {
       const isSystemError = error instanceof Error && 'syscall' in error;
       if (!isSystemError) throw error;
       this.reportFileError(new Problem(`standard input cannot be read: ${describeSystemError(error)}`));
-      return undefined;
+      return 'end of input';
     } finally {
       clearTimeout(timer);
     }
   }
 
-  private async runInputLines(session: SessionApi): Promise<'quit' | 'interrupted' | undefined> {
+  private async runInputLines(session: SessionApi): Promise<ScriptEnd> {
     let line = 0;
     for await (const source of readLines(process.stdin)) {
       line++;
       if (isProblem(source)) {
         this.reportFileError(new Problem(`-:${line}: ${source.what}`, source.remedy));
-        return undefined;
+        return 'end of input';
       }
       const versionProblem = session.commands === 0 ? checkScriptVersion(source, 'standard input') : undefined;
       if (versionProblem !== undefined) {
         this.reportFileError(versionProblem);
-        return undefined;
+        return 'end of input';
       }
       if (this.isOverLimit) {
         this.reportLimit('the remaining input was not read');
@@ -291,15 +320,17 @@ class ScriptRunner {
         continue;
       }
 
-      const stopped = await this.runStatements(session, locateStatements(statements, origin));
-      if (stopped !== undefined) return stopped;
+      const end = await this.runStatements(session, locateStatements(statements, origin));
+      if (end !== 'end of input') return end;
     }
-    return undefined;
+    return 'end of input';
   }
 
+  /** Returns undefined if the job was cancelled. */
   private async runJob(job: ReturnType<SessionApi['close']>): Promise<CommandReply | undefined> {
     this.signals.busy = true;
     const reply = await runJob(job, this.observer);
+    // The commands that a cancelled `load` had finished remain in effect, so they are reported.
     if (reply === undefined) for (const entry of job.loaded ?? []) this.reportReply(entry.reply, entry.origin);
     this.signals.busy = false;
     return reply;
@@ -308,8 +339,10 @@ class ScriptRunner {
   private reportReply(reply: CommandReply, origin: SourceLine): void {
     for (const entry of withLoadedReplies(reply, origin)) {
       const { n, rows, statement } = entry.reply;
+      // A command's own row has its number `n`. `held` says whether an `expect` was met.
+      const isFailedExpectation = rows.some((row) => row.n === n && row.held === false);
       // The other formats have the place in their reports.
-      if (this.options.format === 'text' && rows.some((row) => row.n === n && row.held === false))
+      if (this.options.format === 'text' && isFailedExpectation)
         this.failures.push(
           `${entry.origin.file}:${entry.origin.line}: failed: ${clipInput(originalTextOf(statement), 200)}`,
         );
@@ -317,10 +350,13 @@ class ScriptRunner {
       process.stderr.write(formatDiagnostic(entry.reply.problem, entry.origin));
       this.recordExitCode(EXIT_CODE.usage);
     }
-    if (this.options.format !== 'text')
+
+    // The text format shows these in the reply itself. A defect is an error in a learner's code that stopped a node.
+    if (this.options.format !== 'text') {
       for (const { backup } of reply.rows) if (backup !== undefined) process.stderr.write(formatBackupNotice(backup));
-    if (this.options.format !== 'text')
       for (const defect of reply.defects ?? []) process.stderr.write(formatErrorMessage(new Problem(defect)));
+    }
+
     if (reply.defects !== undefined || reply.rows.some((row) => row.held === false))
       this.recordExitCode(EXIT_CODE.checkFailed);
     this.reporter.reply(reply, origin);

@@ -10,13 +10,14 @@ import { type Reporter, renderToString, type TextWriter } from './reporter.ts';
  * each gets a heading in the style of `head`. `echo` adds the comments and the numbered commands.
  */
 export function createTextReporter(write: TextWriter, options: RenderOptions, echo: boolean): Reporter {
+  // A heading waits for the script's first output or its summary, so a script that never starts gets none.
   let heading = '';
-  let printed = false;
+  let hasPrintedHeading = false;
   const flushHeading = (): void => {
     if (heading === '') return;
-    write(`${printed ? '\n' : ''}${heading}`);
+    write(`${hasPrintedHeading ? '\n' : ''}${heading}`);
     heading = '';
-    printed = true;
+    hasPrintedHeading = true;
   };
   const print = (blocks: readonly Block[]): void => {
     flushHeading();
@@ -35,11 +36,10 @@ export function createTextReporter(write: TextWriter, options: RenderOptions, ec
       if (echo) print([echoCommand(n, statement)]);
     },
     reply({ blocks, loaded }) {
-      print(
-        echo && loaded !== undefined
-          ? loaded.flatMap(({ reply }) => [echoCommand(reply.n, reply.statement), ...reply.blocks])
-          : blocks,
-      );
+      // `loaded` holds the replies to the commands that a `load` ran. With `echo`, each is shown under its command.
+      if (echo && loaded !== undefined)
+        print(loaded.flatMap(({ reply }) => [echoCommand(reply.n, reply.statement), ...reply.blocks]));
+      else print(blocks);
     },
     end(summary) {
       if (summary !== undefined) flushHeading();

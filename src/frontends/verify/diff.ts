@@ -75,6 +75,10 @@ function diffLines(before: readonly string[], after: readonly string[]): Edit[] 
  * E. W. Myers, "An O(ND) Difference Algorithm and Its Variations" (Algorithmica 1986), section 4.
  * Stores the furthest-reaching paths for each edit count d, then backtracks. Takes O(lines ×
  * differences) time; transcripts usually differ little.
+ *
+ * A path at (x, y) has consumed x lines of `a` and y lines of `b`, and is on diagonal k = x - y. A step right removes a
+ * line, a step down adds one, and equal lines are passed diagonally for free. `furthest` maps each diagonal to the
+ * largest x that d - 1 edits reach on it, and `trace[d]` keeps that map. Its first entry makes round 0 start at (0, 0).
  */
 function shortestEditScript(a: readonly string[], b: readonly string[]): Edit[] {
   const maxEdits = Math.min(a.length + b.length, MAX_EDITS);
@@ -94,10 +98,12 @@ function shortestEditScript(a: readonly string[], b: readonly string[]): Edit[] 
   return [...a.map((text): Edit => ({ kind: '-', text })), ...b.map((text): Edit => ({ kind: '+', text }))];
 }
 
+/** Whether the best path to diagonal k comes down from k + 1, as opposed to right from k - 1. */
 function goesDown(furthest: ReadonlyMap<number, number>, k: number, d: number): boolean {
   return k === -d || (k !== d && (furthest.get(k - 1) ?? -1) < (furthest.get(k + 1) ?? -1));
 }
 
+/** Walks from the end to the start. Each round undoes a run of equal lines, and then the edit before that run. */
 function backtrack(a: readonly string[], b: readonly string[], trace: readonly ReadonlyMap<number, number>[]): Edit[] {
   const out: Edit[] = [];
   let x = a.length;

@@ -62,13 +62,21 @@ export async function runVerifyCommand(options: VerifyOptions): Promise<number> 
       return reportProblem(new Problem(`${file}: ${memory.problem.what}`, memory.problem.remedy));
     if (result === undefined) return signals.exitCode ?? EXIT_CODE.ok;
     pushAll(codes, reportOrUpdate(file, source, result, options));
+    // This code is used if a closed pipe ends the program early.
     process.exitCode = mostSevereExitCode(codes);
   }
   signals.release();
   return mostSevereExitCode(codes);
 }
 
-/** Replays a file as `present` and `learn` would run it, and warns of what they would reject. */
+/**
+ * Replays a file as `present` and `learn` would run it, and warns of what they would reject. Returns undefined if it
+ * was cancelled.
+ *
+ * In a lesson, each section continues on the cluster of the one before. For compatibility, a file without front matter
+ * may instead expect a new cluster in each section. If such a file does not pass as a lesson, it is replayed that way
+ * too.
+ */
 async function replayFile(
   text: string,
   file: string,
@@ -76,29 +84,35 @@ async function replayFile(
   signals: SignalHandler,
 ): Promise<ReplayResult | undefined> {
   const lines = text.split(/\r?\n/);
+  // A script has no sections, and a file with nothing but recorded transcripts always gets a new cluster in each.
   if (!isMarkdownLesson(text, file) || isTranscriptCollection(lines)) return replayTranscript(text, file, options);
+
   const { chapter, problems } = parseLesson(text, file);
-  const result = await replayTranscript(text, file, chapter === undefined ? options : { ...options, lesson: chapter });
-  if (result === undefined) return undefined;
+  const asLesson = await replayTranscript(
+    text,
+    file,
+    chapter === undefined ? options : { ...options, lesson: chapter },
+  );
+  if (asLesson === undefined) return undefined;
+
   const book = signals.withoutHandlers(() =>
     prepareWithProgress({ chapters: chapter === undefined ? [] : [chapter], problems }, file),
   );
-  for (const { what, remedy, at } of book.problems) {
-    const line = at?.line ?? 1;
-    if (result.refused.some(({ step }) => step.line === line)) continue;
-    process.stderr.write(
-      formatDiagnostic(new Problem(`warning: ${what}`, remedy, at), { file, line, source: lines[line - 1] ?? '' }),
-    );
-  }
-  const countErrors = (replay: ReplayResult): number => replay.failed.length + replay.refused.length;
-  if ((countErrors(result) === 0 && result.text === text) || lines[0]?.trimEnd() === '---') return result;
-  // For compatibility, a file without front matter may also expect a new cluster in each section.
-  const separate = await replayTranscript(text, file, options);
+  warnOfLessonProblems(book.problems, asLesson, file, lines);
+
+  const hasFrontMatter = lines[0]?.trimEnd() === '---';
+  if (passes(asLesson, text) || hasFrontMatter) return asLesson;
+
+  const bySection = await replayTranscript(text, file, options);
   clearLessonProgress();
-  if (separate === undefined) return undefined;
-  if (/^ {0,3}[`~]{3,}\s*cap\s+transcript/im.test(text) && countErrors(separate) <= countErrors(result))
-    return separate;
-  if (countErrors(separate) > 0 || (countErrors(result) === 0 && separate.text !== text)) return result;
+  if (bySection === undefined) return undefined;
+
+  // A file with recorded transcripts gets a new cluster in each section, unless that causes more errors.
+  if (TRANSCRIPT_FENCE.test(text) && countErrors(bySection) <= countErrors(asLesson)) return bySection;
+
+  // Otherwise new clusters must remove all the errors or, if there were none, the differences in the output.
+  const needsNewClusters = countErrors(asLesson) > 0 ? countErrors(bySection) === 0 : passes(bySection, text);
+  if (!needsNewClusters) return asLesson;
   process.stderr.write(
     formatErrorMessage(
       new Problem(
@@ -107,9 +121,36 @@ async function replayFile(
       ),
     ),
   );
-  return separate;
+  return bySection;
 }
 
+/** The line that opens a `cap transcript` block. */
+const TRANSCRIPT_FENCE = /^ {0,3}[`~]{3,}\s*cap\s+transcript/im;
+
+/** Counts the failed expectations and the refused commands. */
+const countErrors = ({ failed, refused }: ReplayResult): number => failed.length + refused.length;
+
+/** `replay.text` is the file as it would be recorded now. */
+const passes = (replay: ReplayResult, recordedText: string): boolean =>
+  countErrors(replay) === 0 && replay.text === recordedText;
+
+/** Skips the lines that the replay refused, which are reported as errors. */
+function warnOfLessonProblems(
+  problems: readonly Problem[],
+  replay: ReplayResult,
+  file: string,
+  lines: readonly string[],
+): void {
+  for (const { what, remedy, at } of problems) {
+    const line = at?.line ?? 1;
+    if (replay.refused.some(({ step }) => step.line === line)) continue;
+    process.stderr.write(
+      formatDiagnostic(new Problem(`warning: ${what}`, remedy, at), { file, line, source: lines[line - 1] ?? '' }),
+    );
+  }
+}
+
+/** Prints a replay's errors, and then shows or records any changed output. Returns an exit code for each failure. */
 function reportOrUpdate(
   file: string,
   source: TextFile,
@@ -127,6 +168,7 @@ function reportOrUpdate(
     );
     codes.push(EXIT_CODE.checkFailed);
   }
+
   if (result.commands === 0)
     return [
       ...codes,
@@ -138,6 +180,7 @@ function reportOrUpdate(
       ),
     ];
   if (result.text === source.text) return codes;
+
   const unclosed = describeUnclosedTranscript(source.text, file);
   if (unclosed !== undefined) {
     process.stderr.write(unclosed);
@@ -191,7 +234,7 @@ function printNotice(text: string): void {
 
 function colourDiff(lines: readonly string[], ascii: boolean): string {
   const { colour } = renderOptionsFor(process.stdout, ascii);
-  // A diff is never wrapped or clipped: people feed it to other programs.
+  // A diff is never wrapped or clipped: people feed it to other programs. A character takes up to two columns.
   const options = {
     width: maxOf(
       lines.map((line) => 2 * line.length),
