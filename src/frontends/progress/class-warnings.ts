@@ -10,6 +10,8 @@ import { isAttempted } from '../../reader/progress/edits.ts';
 import { isOwnLesson } from '../../reader/progress/released-layout.ts';
 
 // What a class report says about edits to its lesson: one message for each cause, however large the class.
+// A teacher may edit a lesson after the class has answered it. A mismatch is a stored answer that no longer fits its
+// question, and a lost chapter is one that has answers but whose slug, the name under which they are stored, is gone.
 
 const MAX_NAMED_FILES = 3;
 
@@ -41,6 +43,7 @@ function explainGroups<Entry extends { readonly path: string }>(
   );
 }
 
+/** One message for each lesson that may have been renamed, with the files that were refused for it. */
 export function explainRefusals(files: readonly RefusedFile[]): readonly Problem[] {
   const entries = files.flatMap(({ path, renamed }) => renamed.map((problem) => ({ path, problem })));
   return explainGroups(
@@ -60,6 +63,7 @@ export const explainEdits = (
   isRegraded: boolean,
 ): readonly Problem[] => [...explainLostChapters(files, chapters), ...explainQuestions(files, chapters, isRegraded)];
 
+/** The names of the tasks that the file's owner attempted in a chapter. */
 const answeredIn = ({ progress }: ReportedFile, slug: string): readonly string[] =>
   [...chapterProgress(progress, slug).exercises].flatMap(([name, record]) => (isAttempted(record) ? [name] : []));
 
@@ -83,6 +87,7 @@ function explainQuestions(
 function explainLostChapters(files: readonly ReportedFile[], chapters: readonly Chapter[]): readonly Problem[] {
   // A report on one lesson may be given the results of the whole book.
   if (chapters.length === 1) return [];
+  // `slugsOf` includes a chapter's former slugs. `isOwnLesson` leaves out the lessons that ship with cap-tutor.
   const slugs = new Set(chapters.flatMap(slugsOf));
   const entries = files.flatMap((file) =>
     file.lessons

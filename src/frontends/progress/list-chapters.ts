@@ -67,6 +67,7 @@ function printWithProgress(
   }
   const { progress: stored, problem } = loadProgress(false, openProgressFile(folder));
   if (problem !== undefined) process.stderr.write(`cap-tutor: ${sanitizeForTerminal(problem.what)}\n`);
+  // Results may be from an earlier release, or for questions that the author has edited since.
   const { progress, notice } = noticeEdits(migrateProgress(stored, book.chapters), book.chapters);
   if (notice !== undefined) process.stderr.write(`cap-tutor: ${sanitizeForTerminal(notice)}\n`);
   const content = describe(outlineOf(book.chapters), progress);

@@ -35,6 +35,14 @@ import { FILE_TOO_LARGE } from '../io/script-limits.ts';
 import { readStandardInputText, readText } from '../io/text-file.ts';
 import { createWriterId } from '../writer-id.ts';
 
+// Moves a reader's results between their state file, where progress is stored, and an export, which another terminal, a
+// web page or a teacher can read. `folder` is the path of `--book`, or undefined for the built-in book.
+//
+// Practice answers are counted by source, so that importing a file twice counts none twice. The `writer` is the source
+// name of the answers that are given here (see `PracticeProgress`).
+
+const STDOUT_FD = 1;
+
 export const NAME_AN_EXPORT = 'name a file that `cap-tutor progress --export` or the web page wrote';
 
 /** Loads a book with the title that its exports carry. Returns undefined after reporting its problems. */
@@ -47,9 +55,10 @@ export function loadNamedBook(folder: string | undefined): NamedBook | undefined
   const { chapters, problems } = loaded;
   for (const problem of problems) process.stderr.write(formatChapterProblem(problem));
   if (problems.length > 0) return undefined;
-  const title =
-    folder === undefined ? 'cap-tutor' : (chapters.length === 1 && chapters[0]?.title) || basename(resolve(folder));
-  return { title, chapters };
+  if (folder === undefined) return { title: 'cap-tutor', chapters };
+
+  const lessonTitle = chapters.length === 1 ? chapters[0]?.title : undefined;
+  return { title: lessonTitle || basename(resolve(folder)), chapters };
 }
 
 /** Lets the built-in book accept the results from a page that has only the levels. */
@@ -84,21 +93,19 @@ function exportTo(file: string, book: NamedBook, stateFile: string, name: string
   const refusal = `cannot export to ${file === '-' ? 'standard output' : clipInput(file, 200)}`;
   const { progress: stored, problem } = loadProgress(false, stateFile);
   if (problem !== undefined) return new Problem(`${refusal}: ${problem.what}`, 'open the book to see what can be done');
-  const prepare = (progress: ReaderProgress, newWriter: string): ReaderProgress =>
-    prepareTransfer(progress, book, newWriter);
-  // Storing the sources keeps an earlier release from renaming them. A read-only folder is no obstacle.
-  const named = stored.practice && stored.practice.writer === undefined ? updateProgress(stateFile, prepare) : stored;
-  const prepared = prepare(isProblem(named) ? stored : named, createWriterId());
-  const progress = stateFile === FOLDERS_FILE ? selectBook(prepared, book) : prepared;
+
+  const progress = prepareExport(stored, book, stateFile);
   const text = formatExport(progress, book, name);
   const omission = listOmissions(stored, book, stateFile)
     .map((sentence) => ` ${sentence}`)
     .join('');
-  if (file === '-' || isSameFile(1, file)) {
+
+  if (file === '-' || isSameFile(STDOUT_FD, file)) {
     if (omission !== '') process.stderr.write(`cap-tutor:${omission}\n`);
     warnIfEmpty(progress, book);
     return text;
   }
+
   const success = `Exported your results to ${clipInput(file, 200)}.${omission}\n`;
   try {
     const old = wouldReplaceFile(file) ? readText(file) : undefined;
@@ -107,14 +114,29 @@ function exportTo(file: string, book: NamedBook, stateFile: string, name: string
         `${refusal}: it exists and is not an earlier export of this book`,
         'choose another name, or remove the file',
       );
+
+    // The old export may be from another computer. An import returns `progress` itself if the file adds nothing.
     const dropsResults = old !== undefined && importProgress(progress, old, book, createWriterId()) !== progress;
-    const backup = dropsResults ? describeBackup(sanitizeForTerminal(replaceWithBackup(file, text))) : '';
-    if (!dropsResults) writeFileAtomically(file, text);
+    let backupNote = '';
+    if (dropsResults) backupNote = describeBackup(sanitizeForTerminal(replaceWithBackup(file, text)));
+    else writeFileAtomically(file, text);
     warnIfEmpty(progress, book);
-    return success + backup;
+    return success + backupNote;
   } catch (error) {
     return explainWriteError(refusal, error, 'choose another file');
   }
+}
+
+/** The book's results in a form that can be merged. It may update the state file. */
+function prepareExport(stored: ReaderProgress, book: NamedBook, stateFile: string): ReaderProgress {
+  const prepare = (progress: ReaderProgress, newWriter: string): ReaderProgress =>
+    prepareTransfer(progress, book, newWriter);
+  // Practice answers from an earlier release have no source yet. Storing the sources keeps an earlier release from
+  // renaming them. If that fails, as in a read-only folder, the export goes ahead.
+  const lacksWriter = stored.practice !== undefined && stored.practice.writer === undefined;
+  const updated = lacksWriter ? updateProgress(stateFile, prepare) : stored;
+  const prepared = prepare(isProblem(updated) ? stored : updated, createWriterId());
+  return stateFile === FOLDERS_FILE ? selectBook(prepared, book) : prepared;
 }
 
 function warnIfEmpty(progress: ReaderProgress, { title, chapters }: NamedBook): void {
@@ -126,6 +148,7 @@ function warnIfEmpty(progress: ReaderProgress, { title, chapters }: NamedBook): 
   process.stderr.write(formatWarning(problem));
 }
 
+/** Sentences about what is stored but not exported: drafts, and practice results that this release cannot read. */
 function listOmissions(stored: ReaderProgress, { chapters }: NamedBook, stateFile: string): readonly string[] {
   const { drafts, warning } = loadDrafts(false, stateFile);
   return [
@@ -160,6 +183,8 @@ async function importFrom(path: string, book: NamedBook, stateFile: string): Pro
     return text.remedy === FILE_TOO_LARGE.remedy
       ? cannotImport(file, TOO_LARGE)
       : new Problem(`cannot import ${text.what}`, NAME_AN_EXPORT);
+
+  // `updateProgress` moves a damaged state file aside, but only if there is something to write.
   const wasDamaged = loadProgress(false, stateFile).problem !== undefined;
   let hasNews = false;
   const result = updateProgress(stateFile, (stored, newWriter) => {
