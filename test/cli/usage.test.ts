@@ -38,6 +38,8 @@ describe('invalid arguments', () => {
   it.each([
     ['a command', ['runn', 'x.cap'], /did you mean run\?/],
     ['a command with no close match', ['xyzzy'], /there is no command "xyzzy"/],
+    ['a script without a command', ['x.cap'], /a command is missing before the file name; try `cap-tutor run x\.cap`/],
+    ['a lesson without a command', ['x.md'], /a command is missing before the file name; try `cap-tutor learn x\.md`/],
     ['an option', ['run', '--sed', '3', 'x.cap'], /Did you mean --seed\?/],
     ['an option of the program', ['--asci'], /Did you mean --ascii\?/],
     ['a format', ['run', '--format', 'xml', 'x.cap'], /text, jsonl, tap, junit/],

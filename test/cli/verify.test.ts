@@ -136,3 +136,19 @@ describe('several files', () => {
     expect(workspace.run(['verify', 'bad.txt', 'missing.txt']).code).toBe(2);
   });
 });
+
+describe('a lesson without front matter', () => {
+  const lessonExpecting = (value: string): string =>
+    `# A page\n\n## One\n\n\`\`\`cap\nset x apple\n\`\`\`\n\n## Two\n\n\`\`\`cap\nread x\nexpect ${value}\n\`\`\`\n`;
+
+  it.each([
+    ['passes on one cluster', 'apple', 0, false],
+    ['passes with a warning if each section needs a new cluster', 'none', 0, true],
+    ['fails if neither way meets its expectation', 'pear', 1, false],
+  ])('%s', (_, value, exitCode, warns) => {
+    workspace.writeFile('sections.md', lessonExpecting(value));
+    const { stderr, code } = workspace.run(['verify', 'sections.md']);
+    expect(stderr.includes('this passes only if each section starts a new cluster')).toBe(warns);
+    expect(code).toBe(exitCode);
+  });
+});

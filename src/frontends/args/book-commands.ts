@@ -2,8 +2,6 @@ import type { Command } from 'commander';
 import { expandPatterns } from '../io/file-patterns.ts';
 import { type GlobalOptions, HELP_GROUP, loadLazyCommands, reportUsageError } from './shared.ts';
 
-// `loadLazyCommands` also loads the simulated systems. An action that needs none may import lazy-commands.ts directly.
-
 /** Registers `verify`, `systems`, `chapters`, `glossary` and `find`. */
 export function addBookCommands(program: Command): void {
   program

@@ -7,7 +7,6 @@ import {
   type HuntTask,
   type HuntWorkerData,
   type RunBatch,
-  WORKER_READY,
 } from './worker-messages.ts';
 
 /** Runs per batch: enough to make messaging cheap, and few enough to stop quickly. */
@@ -80,7 +79,8 @@ export class WorkerPool {
 
   private onBatchResult(index: number, worker: Worker, { from, results }: BatchResult): void {
     this.activeBatches.delete(index);
-    if (from !== WORKER_READY) {
+    // `WORKER_READY` is negative.
+    if (from >= 0) {
       const last = results.at(-1);
       const endsHunt = last !== undefined && ('error' in last || last.found !== undefined);
       // Earlier batches must still complete, because one of them may end the hunt sooner.

@@ -13,7 +13,8 @@ import { type ClassFile, isExtra } from '../io/class-files.ts';
 //   ana.json, late/ana.json                     ana, late/ana       one person, with the identity `ana`
 //
 // Files with the same `identity` seem to be from one person. A stem is a file name without its extension and copy
-// number. An extra is a file in a subfolder of the folder that the command named, which is its `extraIn`.
+// number. An extra is a file in a subfolder of the folder that the command named, which is its `extraIn`. Its name
+// includes the subfolder even if no other file has its stem.
 
 /** What a browser adds to the name of a second download. */
 const COPY_NUMBER = / ?\(\d+\)$/;

@@ -73,9 +73,9 @@ export async function runVerifyCommand(options: VerifyOptions): Promise<number> 
  * Replays a file as `present` and `learn` would run it, and warns of what they would reject. Returns undefined if it
  * was cancelled.
  *
- * In a lesson, each section continues on the cluster of the one before. For compatibility, a file without front matter
- * may instead expect a new cluster in each section. If such a file does not pass as a lesson, it is replayed that way
- * too.
+ * In a lesson, a section continues on the cluster of the one before, unless it starts with `use`. For compatibility, a
+ * file without front matter may instead expect a new cluster in each section. If such a file does not pass as a lesson,
+ * it is replayed that way too.
  */
 async function replayFile(
   text: string,
@@ -84,7 +84,8 @@ async function replayFile(
   signals: SignalHandler,
 ): Promise<ReplayResult | undefined> {
   const lines = text.split(/\r?\n/);
-  // A script has no sections, and a file with nothing but recorded transcripts always gets a new cluster in each.
+  // A script runs in one session. Markdown with no front matter, and no code blocks other than transcripts, gets a new
+  // cluster in each section.
   if (!isMarkdownLesson(text, file) || isTranscriptCollection(lines)) return replayTranscript(text, file, options);
 
   const { chapter, problems } = parseLesson(text, file);
