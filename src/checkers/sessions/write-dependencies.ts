@@ -5,6 +5,10 @@ import { isWrite } from '../shared/reads-from.ts';
 import { groupRows, type RowGroups } from '../shared/rows.ts';
 import { isSuccessfulRead, type SessionIndex } from './session-index.ts';
 
+// The dependencies for checking writes-follow-reads: a process that has read a write must not then read a version of a
+// key that is older than one on which that write depends, or than the write itself. A version is a write to the key. It
+// is newer than the versions on which it depends, and is said to *overwrite* them.
+//
 // A write depends on the reads that its process made before it, on their sources (the writes that they read), and so on
 // transitively. All that is its past. A past contains a prefix of each process's reads, so it is stored as a vector
 // clock: entry p is the row of the last read of process p in the past, or `NONE`.
@@ -20,6 +24,17 @@ import { isSuccessfulRead, type SessionIndex } from './session-index.ts';
 // of group g are `rows[from[g]]` up to `rows[from[g + 1]]`. writes-follow-reads.ts calls `run` once, makes its queries
 // from `visit`, and then looks for a `blockedRead`. `applyRead` and `applyWrite` are the two places in which clocks
 // change.
+//
+// When process p reads key k from write u, the check asks whether p should have seen an overwrite of u:
+//
+// 1. Could it? Two filters rule out most reads: `mayBeOverwritten` (from `keyClocks`) and `hasReadDependentOf`.
+// 2. Has p read one itself? `hasSeenOverwrite` (from `clockOfRead`) answers for p's `previousRead` of k.
+// 3. Does a write that p has read depend on a read of one? For each reader of k, `lastRequiredRead` (from
+//    `processClocks` and `ownReadBound`) bounds the reads that count, `lastUpTo` finds the last of them on k, and
+//    `hasSeenOverwrite` answers for it. One query is enough, since a read's clock covers the earlier reads in its cell.
+//
+// A read of the initial state skips 1 and 2, and any read found in 3 makes it a violation. `clockOfWrite` carries a
+// past from a writer to its readers. `dependsOn` is used to report a violation once it is found.
 
 const NONE = -1;
 /** The size limit of the optional per-key clocks, which only speed up the check. */
@@ -55,7 +70,11 @@ export class WriteDependencies {
   private readonly rowClocks: Int32Array;
   /** For each process, the clock of its next write. */
   private readonly processClocks: Int32Array;
-  /** For each process, the last of its own reads on which a write that it has read depends. */
+  /**
+   * For each process, the last of its own reads on which a write that it has read depends. Its own entry in
+   * `processClocks` covers all its reads, which would demand too much: `read x 1, read x nil` alone violates monotonic
+   * reads, but not this guarantee.
+   */
   private readonly ownReadBound: Int32Array;
   /**
    * For each key, the merged pasts of all its writes read so far. Undefined if this would be too
@@ -151,6 +170,7 @@ export class WriteDependencies {
     for (; this.cursor[process] < end; this.cursor[process]++) {
       const row = byProcess.rows[this.cursor[process]];
       if (row > limit) return undefined;
+      // Neither of these wrote, or counts as a read. A successful compare-and-set is a read and then a write.
       if (columns.status[row] === FAIL || columns.status[row] === CAS_MISMATCH) continue;
       if (isSuccessfulRead(columns, row)) {
         const write = this.source[row];
@@ -281,6 +301,7 @@ function cellsByKey(
     if (cell === keyOf.length) keyOf.push(columns.key[i]);
     cellOf[i] = cell;
   }
+  // The items grouped here are cells, so `rows` lists the provisional cell numbers in order of key.
   const { from, rows } = groupRows(Int32Array.from(keyOf), columns.keys.length);
   const renumbered = new Int32Array(rows.length);
   for (let at = 0; at < rows.length; at++) renumbered[rows[at]] = at;
@@ -332,7 +353,7 @@ export function findDependencyPath(
   const visitedUntil = byProcess.from.slice(0, sessions.count);
   const steps: PathStep[] = starts.map((row) => ({ row, parent: NONE }));
   for (let next = 0; next < steps.length; next++) {
-    // A step that is a read finds nothing new, because the earlier reads of its process have been visited.
+    // A step that is a read finds nothing new: the scan that added it moved `visitedUntil` of its process past it.
     const { row } = steps[next];
     const process = sessions.sessionOf[row];
     // A compare-and-set depends on its own read.

@@ -15,10 +15,21 @@ import { withObstacles } from './obstacles.ts';
 import { describeUndonePromotion } from './promotion.ts';
 
 // Sentences and claims about where a write's copies were, and what removed them. The conclusions of writes, reads and
-// commands share them.
+// commands share them: each picks the sentences that it needs, and orders them. A lost write, for example, may get
+// "was acknowledged when only a had it" (`describeAcknowledgement`), "b became primary without the write"
+// (`describeLeaderWithout`) and "a discarded the write" (`describeDrops`). Where the trace does not support a sentence,
+// a function returns a vaguer one, or none.
 //
 // A write's life lists each change in what a node has of it. Its `origin` is the first copy, and a drop is a change
 // that leaves a node without one. A change is exact if its event was traced, so that its row and time are known.
+//
+// A claim (text/claim.ts) restates a sentence as data, so that a test can check it against a replay. A life uses the
+// states of `CopyState` (sim/copy-state.ts), and a claim uses coarser ones:
+//
+//   held          any state in `HELD`: `stored`, `visible`, `superseded` or `hinted`
+//   visible       `visible`: the node returns the write to reads
+//   not visible   the node has the write but does not return it, as when it is `stored`
+//   missing       the node has no copy
 
 const MAX_FAILED_REPAIRS = 2;
 
@@ -45,6 +56,7 @@ export function claimFate({ write }: WriteLife, fate: Extract<Claim, { kind: 'co
 /** "was acknowledged when only a had it", judged at the server's reply. */
 export function describeAcknowledgement(run: IndexedRun, life: WriteLife | undefined): Clause {
   const { index, context } = run;
+  // Row 0 means that the trace has no such event.
   const finished = life === undefined ? 0 : index.lastRowOfKind(life.write.op, TRACE_FINISHED);
   if (life === undefined || finished === 0) return clause('was acknowledged');
   const hasUntracedChange = life.changes.some(({ isExact, row }) => !isExact && row <= finished);
@@ -92,6 +104,7 @@ export function describeLateOverwrite(
   first: number,
   last: number,
 ): readonly Clause[] {
+  // In a transaction, `op` is the commit, and `statement` is the command that gave the value.
   const { op, statement = op, key, status } = life.write;
   const overwrite = life.changes.find(({ before, row }) => before === 'visible' && row > first && row <= last);
   if (status !== 'ok' || overwrite === undefined || life.nodesWith(['visible'], last).length > 0) return [];
@@ -123,9 +136,11 @@ export function describeDrops(run: IndexedRun, life: WriteLife, drops: readonly 
   const losses = [...byFault.values()].map((same) => describeCommonDrop(run, life, same));
 
   const ofOrigin = drops.find(({ node }) => node === life.origin?.node);
-  // With several losses, a further sentence would exceed the limit in `describeLoss`.
+  // `describeLoss` keeps the last two sentences (`MAX_LOSS_REASONS`), so there is no room for a third.
   if (ofOrigin === undefined || losses.length > 1) return losses;
-  // A fault erases the write before the restart, and a resynchronisation after it.
+  // Suppose that b accepts the write after `promote b`, goes down, and restarts as a replica. The sentences follow the
+  // order of events. If b dropped the write without a fault, as in a resynchronisation, the restart must have come by
+  // then. If a fault erased the write, the restart came later, so it is sought at the end of the trace.
   return findErasingFault(run, ofOrigin) === undefined
     ? [...describeUndonePromotion(run, life, ofOrigin.row), ...losses]
     : [...losses, ...describeUndonePromotion(run, life, run.index.lastRow)];
@@ -146,6 +161,7 @@ function describeCommonDrop(run: IndexedRun, life: WriteLife, drops: readonly Co
   const nodes = drops.map(({ node }) => node).sort((a, b) => a - b);
   const fault = findErasingFault(run, drops[0] as CopyChange);
 
+  // A fault erases a copy at once, so a rule from another time is about another event. Without a fault, any rule fits.
   const fitsInTime = (row: number): boolean =>
     fault === undefined || drops.some(({ atUs }) => atUs === run.timeUs(row));
   const discards = findDiscardReasons(run, life.write.op, life).filter(
@@ -153,6 +169,7 @@ function describeCommonDrop(run: IndexedRun, life: WriteLife, drops: readonly Co
   );
   const summaries = summarizeReasons(run, discards);
   // Prefer the reason of the node that accepted the write, since its replicas only followed it.
+  // A summary's fact `node` is the node that the rule is about, or a list of them.
   const isOfOrigin = ({ facts }: Clause): boolean => [facts['node']].flat().includes(life.origin?.node);
   const reason = summaries.findLast(isOfOrigin) ?? summaries.at(-1);
   if (reason !== undefined) return reason;
@@ -176,6 +193,7 @@ function describeCommonDrop(run: IndexedRun, life: WriteLife, drops: readonly Co
  * - If it took over first: "a accepted the write although b had already become primary".
  * - If it took over afterwards: "b became primary without the write".
  * - If it took over afterwards and an earlier sentence has said so (`isIntroduced`): "b did not have the write".
+ *   This is omitted if a node dropped the write after the takeover. Such a drop is left to `describeLoss`.
  */
 export function describeLeaderWithout(
   run: IndexedRun,
@@ -189,6 +207,7 @@ export function describeLeaderWithout(
 
   if (leader.takeoverRow <= origin.row) {
     const takeover = describeTakeover(run, leader, 'had already become');
+    // The claim lists the nodes that led when the write was accepted. The new leader's period may have ended by then.
     const nodes = leader.endRow > origin.row ? [origin.node, leader.node] : [origin.node];
     const claim = { kind: 'leaders', nodes, atUs: origin.atUs } as const;
     return [
@@ -201,7 +220,7 @@ export function describeLeaderWithout(
     return [
       clause('{takeover:clause} without the write', { takeover: describeTakeover(run, leader, 'became') }, claim),
     ];
-  // The rule by which a node discarded the write says that the new leader lacked it.
+  // The reason for such a drop is taken to say that the new leader lacked the write.
   const isDiscarded = life.dropsBy(row).some((drop) => drop.row > leader.takeoverRow);
   return isDiscarded ? [] : [clause('{node:node} did not have the write', { node: leader.node }, claim)];
 }

@@ -14,17 +14,29 @@ import { claimCopies } from './copies.ts';
 // mechanism.ts adds these sentences to an explanation. For example: "`set x 2` replaced `set x 1`: etcd orders writes
 // by their position in the Raft log, not by clocks".
 //
-// The rule after the colon comes from the system's `WriteOrder`, or from a decision that a node recorded. The sources
-// of a read are the writes that make up its value, and a write's `origin` is its first copy. `WriteOrder`
-// (systems/system.ts) has these texts, each of which may be absent:
+// These sentences are optional. A function returns none if the trace does not support its sentence, if another sentence
+// covers the same ground, or if the order is no surprise, as when a client overwrites its own value at the same node.
+// `withWriteOrder` in mechanism.ts prefers `describeRivalConditions` to `describeMeeting`, and adds
+// `describeHarmlessClock` to either.
+//
+// The sources of a read are the writes that make up its value. A write's `origin` is its first copy, which may just be
+// stored in a log. Its `firstEffect` is the first time that a node applied it. Such a change `isExact` if its event was
+// traced, so that its row (its position in the trace) can be compared with others.
+//
+// The rule after the colon comes from a decision that a node recorded with `effects.because`, whose named values are
+// its `facts`, or from the system's `WriteOrder` (systems/system.ts). That has these texts, each of which may be
+// absent:
 //
 //   replacement          why a write replaces the value that its node has
 //   insteadOfClocks      what orders the writes, in a system where clocks do not
 //   counter, collection  how updates combine
 
 /**
- * Says what happened when the write met that of another writer, unless a rule in `stated` does. It passed over a Paxos
- * proposal, replaced a value, or was combined with other updates of a counter or collection.
+ * Says how the write treated other writes to its key. The first case that applies decides: a Paxos write may have
+ * passed over a proposal, an overwrite may have replaced a value, and an update of a counter or collection may have
+ * been combined with those of other writers.
+ *
+ * `stated` has the explanation's other clauses. If one cites any command, it is taken to have told this already.
  */
 export function describeMeeting(
   run: IndexedRun,
@@ -40,7 +52,7 @@ export function describeMeeting(
   const promised = findPromisers(run, life);
   if (promised.length > 0) return describeUnadoptedProposal(run, life, promised);
 
-  // A read tells of replaced siblings with its source.
+  // If a read's source replaced several values (siblings), that is left to `describeReplacedSiblings`.
   if (input.reading !== undefined && findReplaced(run, life).length > 1) return [];
   if (life.write.isOverwrite) return describeReplacement(run, life, isSlowOperation(input));
 
@@ -61,6 +73,9 @@ function wasUnawareOf({ origin }: WriteLife, other: WriteLife): boolean {
  * Says why two compare-and-sets of a key both succeeded, if neither node had the other's write. One of them is the
  * operation, or the source of its read. This happens between two regions of a DynamoDB global table, or two PostgreSQL
  * primaries.
+ *
+ * The sentence blames the second success on the node's not having the first write. The checks after the search for a
+ * rival drop it where the order is in doubt, or the success may have another cause.
  */
 export function describeRivalConditions(
   run: IndexedRun,
@@ -112,7 +127,10 @@ export function describeHarmlessClock(run: IndexedRun, { facts, key }: Operation
   ];
 }
 
-/** True for a read whose sources were visible on every replica. */
+/**
+ * True for a read whose sources were visible on every replica. It then does not matter which one served it, so
+ * mechanism.ts may give the order of the writes instead.
+ */
 export function isFullyReplicated({ facts, reading }: OperationToExplain): boolean {
   if (reading === undefined) return false;
   return sourcesOf(reading).every((life) =>
@@ -132,7 +150,7 @@ function hasOtherFault({ faults, index }: IndexedRun, writes: readonly WriteLife
 /** The `skew` and `drift` commands that were in effect, on any node, when one of the writes was first stored. */
 function findWrongClockCommands(run: IndexedRun, writes: readonly WriteLife[]): readonly number[] {
   const rows = originRowsOf(writes);
-  // After another fault, drift matters through timers: it can decide an election.
+  // After another fault, drift can decide an election through timers. It is then left out, as it may not be harmless.
   const kinds = hasOtherFault(run, writes) ? ['skew'] : ['skew', 'drift'];
   const clocks = run.faults.nodeFaults.filter(({ kind }) => kinds.includes(kind));
   const during = clocks.filter((fault) => rows.some((row) => fault.row <= row && row < fault.endRow));
@@ -157,7 +175,15 @@ function findReplaced(run: IndexedRun, { write, firstEffect }: WriteLife): reado
 
 /**
  * Gives the rule by which the write replaced the previous value, if that came from another writer or a clock was wrong.
- * It prefers a rule that a node recorded to the general one of the system.
+ * The first of these that exists supplies the rule:
+ *
+ * 1. A recorded conflict, whose fact `winner` is this write (protocols/lost-conflicts.ts).
+ * 2. The system's `replacement`.
+ * 3. A recorded rule of this write, whose fact `replaces` lists the writes that it replaced
+ *    (protocols/quorum/client.ts).
+ * 4. The system's `insteadOfClocks`, if the two writes overlapped and no clock was wrong.
+ *
+ * The general rules, 2 and 4, are withheld after a slow operation or another fault, unless a clock was wrong.
  */
 function describeReplacement(run: IndexedRun, life: WriteLife, isSlow: boolean): readonly Clause[] {
   const { index, context } = run;
@@ -183,7 +209,7 @@ function describeReplacement(run: IndexedRun, life: WriteLife, isSlow: boolean):
   if (ownRule !== undefined && replacement === undefined)
     return [clause(template, { op, replaced: ownRule.facts['replaces'] ?? [], rule: ownRule })];
 
-  // Beside a delay or an outage, an ordinary overwrite is an aside.
+  // A general rule would distract from the delay or the fault.
   if (!hasWrongClock && (isSlow || hasOtherFault(run, [life]))) return [];
 
   // What orders the writes is worth telling if they overlapped. With a wrong clock, `describeHarmlessClock` tells it.
@@ -193,7 +219,10 @@ function describeReplacement(run: IndexedRun, life: WriteLife, isSlow: boolean):
   return rule === undefined ? [] : [clause(template, { op, replaced: previous.write.op, rule: clause(rule) })];
 }
 
-/** The majority that promised the ballot of a Cassandra lightweight transaction. Empty for any other write. */
+/**
+ * The majority that promised the ballot of a Cassandra lightweight transaction, which its coordinator records as the
+ * fact `promised` (lightweight-transaction.ts). Empty for any other write.
+ */
 function findPromisers(run: IndexedRun, { write }: WriteLife): readonly MachineId[] {
   const reasons = findOperationReasons(run, write.op).map((row) => run.index.trace.because(row));
   return (reasons.findLast(({ facts }) => 'promised' in facts)?.facts['promised'] ?? []) as readonly MachineId[];
