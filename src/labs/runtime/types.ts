@@ -8,7 +8,7 @@ export type Verb = (typeof VERBS)[number];
 
 export type DiskRecord = readonly [key: string, json: string];
 
-/** `id` pairs an `ask` with its answers. */
+/** A `send` expects nothing back. An `ask` gets what the receiver's `onMessage` returns as an `answer` with its `id`. */
 export type PeerMessage =
   | { readonly kind: 'send'; readonly body: string }
   | { readonly kind: 'ask' | 'answer'; readonly id: string; readonly body: string };
@@ -40,7 +40,7 @@ export interface Reply {
   readonly value: string | number | boolean | null;
 }
 
-/** The progress of an `ask`. */
+/** The progress of an `ask`: it waits for `need` answers from the nodes `of`, and has those of the nodes `have`. */
 export interface Wait {
   readonly kind: 'wait';
   readonly body: string;
@@ -92,26 +92,40 @@ export interface RealmHost {
   random(): number;
 }
 
+/**
+ * A realm is the separate set of globals, with its own microtask queue, in which a learner's code runs. These are the
+ * parts that come from inside it (frontends/labs implements them). Values for the code are made with them, so that they
+ * have the realm's prototypes, and so that promise callbacks run on its queue, within a step.
+ */
 export interface Realm {
   /** The built-in globals, by name. */
   readonly globals: Readonly<Record<string, unknown>>;
+  /** The error that the code throws to decline a request. It is not a defect. */
   readonly Refused: ErrorConstructor;
   readonly parseJson: (json: string) => unknown;
   readonly toArray: <T>(items: readonly T[]) => T[];
   readonly createPromise: <T>(executor: (resolve: (value: T) => void) => void) => Promise<T>;
   /** Calls `work` now, and passes on its result or error, after awaiting it if it is a promise. */
   readonly attempt: (work: () => unknown, onValue: (value: unknown) => void, onError: (error: unknown) => void) => void;
+  /**
+   * Returns `value`. If that is a promise, its rejection is noted for `takeUnhandled`. The code is rewritten to pass the
+   * results of `new` and of async functions through this.
+   */
   readonly track: <T>(value: T) => T;
   /** Returns and forgets the errors of the rejected promises that nothing has handled. */
   readonly takeUnhandled: () => readonly unknown[];
 }
 
-/** A JavaScript realm with its own microtask queue. Only a front end can provide one. */
+/**
+ * Controls a realm from outside. Only a front end can provide one. It is unrelated to the reader's sandbox, which is a
+ * cluster for trying commands. A step is the handling of one `Input`.
+ */
 export interface Sandbox {
+  /** Makes the realm deterministic, with the time and random numbers of `host`. Call it before any code runs. */
   prepare(host: RealmHost): Realm;
   /** Evaluates an expression. Stack traces call its source `name`. */
   evaluate(expression: string, name: string): unknown;
-  /** Runs the microtasks, if there may be any. Asking costs more than most steps do. */
+  /** Runs the realm's microtasks, unless the caller knows of none. Entering the realm costs more than most steps do. */
   endStep(mayHaveMicrotasks: boolean): void;
   /** Says what the code has used up, if anything. `step` identifies the running handler. */
   checkResources(step: number): 'time' | 'memory' | undefined;

@@ -22,7 +22,15 @@ interface Page {
   readonly text: string;
 }
 
-/** Help for a reader who is stuck: the prediction's next hint, or else what to do and the page's terms. */
+/**
+ * Help for a reader who is stuck. An open question is a prediction (of kind `run`) or an exercise. The help is:
+ *
+ * - at a prediction with hints: how to answer, and the next hint;
+ * - at a prediction without hints: a line that says so, what the reader can do, and the page's terms;
+ * - anywhere else: what the reader can do, and the page's terms.
+ *
+ * At a practice question it also names the section that teaches the skill, and omits the line about having no hint.
+ */
 export function describeLessonHelp(state: BookState): Pick<CommandLogEntry, 'blocks' | 'remark'> {
   const question = openQuestionOf(state);
   const hints = question?.kind === 'run' ? hintsOf(question.prediction) : [];
@@ -32,6 +40,7 @@ export function describeLessonHelp(state: BookState): Pick<CommandLogEntry, 'blo
   const prose = revealedParts(state.reading).flatMap((part) => (part.kind === 'text' ? part.nodes : []));
   const asked = question?.kind === 'run' ? question.prediction?.ask : question?.exercise.question;
   const page = { prose, text: [state.reading.scenes[state.reading.scene]?.title, asked, plainText(prose)].join(' ') };
+  // The sections that lead up to this page, whether or not they were read. The latest comes first.
   const passed = sectionsUpToPage(state);
   const isPredicting = question?.kind === 'run' && state.activity.kind !== 'practice';
   const terms = findTerms(state, passed, page, isPredicting);
@@ -40,6 +49,7 @@ export function describeLessonHelp(state: BookState): Pick<CommandLogEntry, 'blo
     state.activity.kind === 'practice' && question !== undefined
       ? [`\`learn\` opens ${passed[0]?.number}, which teaches this.`]
       : [];
+  // At a prediction, the first row of `describeActions` says how to answer.
   if (hint !== undefined) return { blocks: renderGuidance([...actions.slice(0, 1), ...whereToLearn]), remark: hint };
 
   const definitions = terms.map(({ term, definition }) => textBlock([styled(term, 'strong'), `: ${definition}`]));
@@ -47,13 +57,17 @@ export function describeLessonHelp(state: BookState): Pick<CommandLogEntry, 'blo
   return { blocks: [...renderGuidance([...lead, ...actions]), ...definitions] };
 }
 
-/** The sections up to the one that the page is in or practises, the latest first. */
+/**
+ * The sections from the start of the book to the page's own, the latest first. In practice, that is the section that
+ * teaches the skill, and otherwise the one with the scene's number. A level's number, such as `Level 3`, matches none.
+ */
 function sectionsUpToPage(state: BookState): readonly Section[] {
   const { chapters, reading } = state;
   const skill = practiceRoundOf(state)?.current?.request.skill;
   const sections = chapters.slice(0, (skill?.chapter ?? state.chapter) + 1).flatMap(contentSectionsOf);
   const number = skill === undefined ? reading.scenes[reading.scene]?.number : teachingSection(chapters, skill).number;
-  // A missed question that is being repeated belongs to the section in which it was first asked.
+  // `own` differs from `number` at a repeated question, where it is the section that first asked it. If both match a
+  // section, the later one wins: a question from 4.1 that is repeated at the end of 4.5 gives the sections up to 4.5.
   const own =
     currentInteractivePart(reading)?.repeats?.section ??
     currentChapter(state).sections.find((section) => section.number === number);

@@ -23,7 +23,16 @@ const kindOfLine = (state: TuiState, text: string): LineMeaning['kind'] => meani
 
 const hasSeveralWords = (text: string): boolean => /\S\s+\S/.test(text);
 
-/** What the reader has written in the field, as opposed to a command. */
+/**
+ * What the reader has written in the field, as opposed to a command. The first row that applies decides:
+ *
+ *     `text` is                                result
+ *     long, and a command                      `cleared`, then `text`: either may be the answer
+ *     long                                     `text`: the reader has started again
+ *     short, an answer, with nothing cleared   `text`
+ *     short, several words, not a command      `cleared`, then `text`
+ *     anything else                            `cleared`
+ */
 function proseOf(state: TuiState, { text, cleared }: TypedAnswer): string {
   // An answer may open with a question, so only Enter makes a long line a command.
   if (!isShort(text.trim())) {
@@ -41,6 +50,7 @@ function proseOf(state: TuiState, { text, cleared }: TypedAnswer): string {
 function addToDraft(state: TuiState, typed: TypedAnswer | undefined): TuiState {
   const part = editablePartOf(state);
   const prose = typed === undefined ? '' : proseOf(state, typed);
+  // Prose that equals the stored draft or answer is nothing new, and appending it would double the draft.
   if (part === undefined || prose.trim() === '' || prose === asOneLine(textToEdit(state))) return state;
 
   const earlier = state.offer?.kind === 'edit' ? undefined : draftOf(state, part);
@@ -64,15 +74,24 @@ export function reduceAnswerField(state: TuiState, action: AnswerFieldAction): T
   if (action.reason === 'recall') return addToDraft(closed, typed);
   if (action.reason === 'leave') return { ...addToDraft(closed, typed), offer: undefined, notice: undefined };
 
-  // Enter was pressed, and the text goes to the book next. If it is an answer, the draft and `edit` are left for the book
-  // to deal with. Otherwise the cleared text joins the draft, and `edit` ends, so that the line cannot replace anything.
+  // Enter was pressed, and the text goes to the book next. There are two outcomes:
+  //
+  // - `closed`, for an answer. The draft and `edit` are left to the book, and the cleared text is dropped (but see
+  //   `textToOutlastAnswer`).
+  // - `besideDraft`, otherwise. The cleared text joins the draft, and `edit` ends, so that the line replaces nothing.
+  //
+  // A line such as `partition c` is an answer on its own, but a command beside a draft. Cleared text is not a draft yet,
+  // so the line is also classified as if it were.
   const besideDraft = { ...addToDraft(closed, { ...typed, text: '' }), offer: undefined };
   const wasClearedForCommand = typed.cleared !== '' && kindOfLine(besideDraft, typed.text) === 'command';
   const isAnswer = kindOfLine(state, typed.text) === 'text' && !wasClearedForCommand;
   return isAnswer ? closed : besideDraft;
 }
 
-/** Cleared text that stays a draft although the line is submitted, because a few words may be a mistyped command. */
+/**
+ * Cleared text that stays a draft although the line is submitted, because a few words may be a mistyped command.
+ * `submitField` (../ink/route-input.ts) reads it before the field closes, and stores it if the line became the answer.
+ */
 export function textToOutlastAnswer(state: TuiState): string | undefined {
   const { text = '', cleared = '' } = state.typedAnswer ?? {};
   const answer = asOneLine(writtenAnswerOf(state.reading, editablePartOf(state)));
