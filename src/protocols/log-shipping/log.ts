@@ -15,7 +15,7 @@ export interface ReplicationLogEntry<C> {
 }
 
 /** An upper bound on the ids of the machines that can write to a log. */
-const MAX_WRITERS = 512;
+export const MAX_WRITERS = 512;
 
 /**
  * The term of a writer that was promoted by hand. Two replicas can be promoted concurrently and

@@ -4,7 +4,7 @@ import { ReplicatedLog } from '../../core/replicated-log.ts';
 import { formatCount } from '../../core/text.ts';
 import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
-import { termNumberOf } from '../../protocols/log-shipping/log.ts';
+import { MAX_WRITERS, termNumberOf } from '../../protocols/log-shipping/log.ts';
 import { upstreamOf } from '../../protocols/log-shipping/types.ts';
 import { inspectRows, latestRowVersion } from '../../protocols/mvcc/row-versions.ts';
 import { describeSqlMessage } from '../../protocols/mvcc/sql-server.ts';
@@ -24,9 +24,6 @@ import type {
   MysqlMessage,
   MysqlState,
 } from './types.ts';
-
-/** A fingerprint packs a term and a source into one number. This exceeds the id of any source. */
-const SOURCES_PER_TERM = 512;
 
 const runningStateOf = (machine: Machine): MysqlState | undefined =>
   machine.process('mysqld').memory as MysqlState | undefined;
@@ -164,7 +161,7 @@ export const leaderProbe: LeaderProbe = {
   },
   fingerprint: (machine) => {
     const state = runningStateOf(machine);
-    return state === undefined ? -1 : state.term * SOURCES_PER_TERM + state.source;
+    return state === undefined ? -1 : state.term * MAX_WRITERS + state.source;
   },
   upstream: (machine) => {
     const state = runningStateOf(machine);

@@ -5,7 +5,7 @@ import { ReplicatedLog } from '../../core/replicated-log.ts';
 import { formatCount } from '../../core/text.ts';
 import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { ConnectedReplica, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
-import { termNumberOf } from '../../protocols/log-shipping/log.ts';
+import { MAX_WRITERS, termNumberOf } from '../../protocols/log-shipping/log.ts';
 import { upstreamOf } from '../../protocols/log-shipping/types.ts';
 import { inspectRows } from '../../protocols/mvcc/row-versions.ts';
 import type { CommitId } from '../../protocols/mvcc/sql-server.ts';
@@ -26,9 +26,6 @@ import {
   type PgState,
 } from './server/types.ts';
 import { RETRY_INTERVAL_US, wal } from './server/wal.ts';
-
-/** A fingerprint packs a term and a source into one number. This exceeds the id of any source. */
-const SOURCES_PER_TERM = 512;
 
 const runningStateOf = (machine: Machine): PgState | undefined =>
   machine.process('postgres').memory as PgState | undefined;
@@ -228,7 +225,7 @@ export const leaderProbe: LeaderProbe = {
   },
   fingerprint: (machine) => {
     const state = runningStateOf(machine);
-    return state === undefined ? -1 : state.term * SOURCES_PER_TERM + state.source;
+    return state === undefined ? -1 : state.term * MAX_WRITERS + state.source;
   },
   upstream: (machine) => upstreamOf(runningStateOf(machine), RETRY_INTERVAL_US),
 };
