@@ -240,6 +240,15 @@ export function inspectRaftElection(
   return { timer, votes: { granted, needed: majoritySize(voters.length), isTrial: role === 'pre-candidate' } };
 }
 
+const RAFT_ROLES: readonly RaftState['role'][] = ['follower', 'pre-candidate', 'candidate', 'leader'];
+/** More than the number of different votes: one for each member, and NO_MACHINE, which is -1. */
+const VOTE_VALUES = 1024;
+
+/** Packs the term, role and vote into one number for a `LeaderProbe`, as its digits in a mixed radix. */
+export function raftFingerprintOf({ term, role, vote }: RaftState): number {
+  return (term * RAFT_ROLES.length + RAFT_ROLES.indexOf(role)) * VOTE_VALUES + vote + 1;
+}
+
 const SHOWN_VERSIONS = 2;
 
 /** A timestamp in microseconds as a clock reading. It is not rounded, because one microsecond can decide a conflict. */

@@ -14,7 +14,7 @@ import { readLog } from '../../protocols/raft/trace.ts';
 import type { RaftEntry, RaftLog, RaftRecord, RaftState } from '../../protocols/raft/types.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
-import { inspectRaftElection, snapshotRaftLog } from '../helpers.ts';
+import { inspectRaftElection, raftFingerprintOf, snapshotRaftLog } from '../helpers.ts';
 import type { KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
 
 /**
@@ -78,22 +78,13 @@ function describeCampaign({ role, votes }: RaftState, quorum: number): string {
   return `has ${granted} of ${quorum} ${role === 'pre-candidate' ? 'pre-votes' : 'votes'} needed`;
 }
 
-const ROLES: readonly RaftState['role'][] = ['follower', 'pre-candidate', 'candidate', 'leader'];
-/** More than the number of different votes: one for each member, and NO_MACHINE, which is -1. */
-const VOTE_VALUES = 1024;
-
-/** Packs the term, role and vote into one number, as its digits in a mixed radix. */
-function fingerprintOf({ term, role, vote }: RaftState): number {
-  return (term * ROLES.length + ROLES.indexOf(role)) * VOTE_VALUES + vote + 1;
-}
-
 /** Detects changes of leader, term, role and vote without a full inspection. */
 export const leaderProbe: LeaderProbe = {
   leaderTerm: (machine) => {
     const { raft } = machine.process('etcd').memory as EtcdState;
     return raft.role === 'leader' ? raft.term : 0;
   },
-  fingerprint: (machine) => fingerprintOf((machine.process('etcd').memory as EtcdState).raft),
+  fingerprint: (machine) => raftFingerprintOf((machine.process('etcd').memory as EtcdState).raft),
   upstream: (machine) => {
     const { lead } = (machine.process('etcd').memory as EtcdState).raft;
     return { source: lead, isConnected: lead !== NO_MACHINE };

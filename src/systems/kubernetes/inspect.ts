@@ -7,6 +7,7 @@ import { replayWal } from '../../protocols/raft/durability.ts';
 import type { RaftRecord, RaftState } from '../../protocols/raft/types.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
+import { raftFingerprintOf } from '../helpers.ts';
 import type { LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
 import { listNodes } from './client-go/indexer.ts';
 import { currentApiServer, type Informer, listCached } from './client-go/informer.ts';
@@ -319,15 +320,6 @@ function buildReplicaLogTable(machine: Machine): LogTable {
   };
 }
 
-const ROLES: readonly RaftState['role'][] = ['follower', 'pre-candidate', 'candidate', 'leader'];
-/** More than the number of different votes: one for each member, and NO_MACHINE, which is -1. */
-const VOTE_VALUES = 1024;
-
-/** Packs the term, role and vote into one number, as its digits in a mixed radix. */
-function fingerprintOf({ term, role, vote }: RaftState): number {
-  return (term * ROLES.length + ROLES.indexOf(role)) * VOTE_VALUES + vote + 1;
-}
-
 /** Undefined while etcd is down, on a worker, and with the eventual store. */
 const raftOf = (machine: Machine): RaftState | undefined => processStateOf<StoreState>(machine, 'etcd')?.raft;
 
@@ -338,7 +330,7 @@ export const leaderProbe: LeaderProbe = {
   },
   fingerprint: (machine) => {
     const raft = raftOf(machine);
-    return raft === undefined ? -1 : fingerprintOf(raft);
+    return raft === undefined ? -1 : raftFingerprintOf(raft);
   },
   upstream: (machine) => {
     const raft = raftOf(machine);
