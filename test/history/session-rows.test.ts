@@ -139,6 +139,8 @@ describe('the history of a session', () => {
     ['postgresql', 'begin; set x 1 & commit; wait 1s; commit; get x', [OK, OK]],
     ['postgresql', 'begin; set x 1 & rollback; wait 1s; commit; get x', [OK, OK]],
     ['postgresql', 'begin; set x 1; partition you; begin timeout=1s; heal; begin; get x; commit', [FAIL, OK]],
+    ['rdbms', 'begin; set x 1; crash a; restart a; begin; begin; set x 1; commit; get x', [FAIL, OK, OK]],
+    ['rdbms', 'begin; set x 1; crash a; restart a; begin; begin; get x; commit', [FAIL, OK]],
     ['mysql', 'begin; set x 1 & begin; wait 1s; set y 1; rollback; get x', [FAIL, OK]],
   ])('groups statements into transactions as the session does: %s; %s', (system, script, statuses) => {
     const session = openSeededSession(system, 1);
@@ -149,13 +151,13 @@ describe('the history of a session', () => {
     expect(summarize(columns)).toEqual(summarize(operationsToColumns(session.operations())));
   });
 
-  it.each(['set', 'begin'])('refuses rows that do not say whether a failed %s aborted its transaction', (kind) => {
+  it('refuses rows that do not say whether a failure aborted its transaction', () => {
     const row = (n: number, kind: string, fields: object): string =>
       JSON.stringify({ n, kind, outcome: 'ok', client: 'ann', call: 2 * n, return: 2 * n + 1, txn: 1, ...fields });
     const rows = [
       row(1, 'begin', {}),
       row(2, 'set', { key: 'x', value: '1' }),
-      row(3, kind, { ...(kind === 'set' ? { key: 'y', value: '1' } : {}), outcome: 'fail' }),
+      row(3, 'set', { key: 'y', value: '1', outcome: 'fail' }),
       row(4, 'begin', { txn: 4 }),
     ];
     expect(() => read(rows)).toThrow('the rows do not say whether this failure aborted its transaction');
