@@ -32,6 +32,7 @@ export const rdbms: System = {
         ),
   inspect: inspectSingleNode,
   probeCopy,
+  decidingRead: () => ({ isCertain: true }),
   notableDefaults: (postgresql.notableDefaults ?? []).filter(({ option }) =>
     options.some(({ name }) => name === option),
   ),
