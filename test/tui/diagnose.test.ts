@@ -241,6 +241,11 @@ describe('in chapter 12', () => {
     expect(reader.screen).toContain('3 b is still partitioned');
   });
 
+  it('ends the note with an ellipsis where a narrow window cuts it off', async () => {
+    const reader = await readerAt('price-diagnosis', { columns: 60 });
+    expect(reader.screen).toMatch(/client sees\. Simulated time passes only during commands\..*…$/m);
+  });
+
   it('keeps its answer from a reader who jumps to the repair below it', async () => {
     const reader = await readerAt('stale-price');
     expect(reader.screen).toMatch(/Type `?learn price-diagnosis`? to try this diagnosis[\s\S]*Fix the price/);
