@@ -76,6 +76,7 @@ describe.each([
       ['begin', () => button(page, 'Hint').click()],
       ['rollback', () => clickTitle(page)],
       ['ben: set y B', closeGlossary],
+      ['Bo: read y', () => clickTitle(page)],
       ['b1: read y', () => button(page, 'Hint').focus()],
     ]) {
       await moveFocus();
@@ -136,7 +137,7 @@ describe('after a click, a half-typed line', () => {
 describe('the prompt does not take', () => {
   test("a clicker's keys", async () => {
     const page = await openTask({ viewport: NARROW });
-    await page.keyboard.type('bb..b');
+    await page.keyboard.type('bb..BBb');
     expect(await lineOf(page)).toBe('');
     expect(await button(page, 'Cluster and prompt').getAttribute('aria-expanded')).toBe('false');
     await expect
@@ -145,6 +146,21 @@ describe('the prompt does not take', () => {
         return isStillOpen(page);
       })
       .toBe(false);
+  });
+
+  test("the browser's Alt shortcuts", async () => {
+    const page = await openTask({ viewport: NARROW });
+    await page.keyboard.press('Alt+d');
+    expect(await button(page, 'Cluster and prompt').getAttribute('aria-expanded')).toBe('false');
+  });
+
+  test('Enter if it holds only the number of a choice', async () => {
+    const page = await openTask();
+    await page.keyboard.type('2');
+    await clickTitle(page);
+    expect(await lineOf(page)).toBe('2');
+    await page.keyboard.press('Enter');
+    await expect.poll(() => isStillOpen(page)).toBe(false);
   });
 
   test('Space on a button that Tab has reached, even with a half-typed line', async () => {

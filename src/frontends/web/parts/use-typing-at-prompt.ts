@@ -2,15 +2,18 @@ import { useEffect } from 'react';
 import { hasHalfTypedLine, resumeAtPrompt } from './focus-prompt.ts';
 import { isVisibleCharacter } from './viewport.ts';
 
-/** A presentation clicker blanks the screen with one of these keys, and restores it with the same one. */
-const BLANK_KEYS: readonly string[] = ['b', '.'];
+/** A presentation clicker blanks and restores the screen with one of these keys. With Caps Lock on, it sends `B`. */
+const BLANK_KEYS: readonly string[] = ['b', 'B', '.'];
 const TEXT_FIELDS = 'textarea, select, input:not([type=checkbox], [type=range])';
 
 const isMenuOpen = (): boolean => document.querySelector('[role=menu]') !== null;
 
-/** On Windows, the AltGr key that types `@` also counts as Ctrl. */
-const isShortcut = (event: KeyboardEvent): boolean =>
-  event.metaKey || (event.ctrlKey && !event.getModifierState('AltGraph'));
+function isShortcut(event: KeyboardEvent): boolean {
+  // On Windows, the AltGr key that types `@` also counts as Ctrl. On a Mac, Alt types such symbols.
+  const hasControl = event.ctrlKey && !event.getModifierState('AltGraph');
+  const isAltShortcut = event.altKey && /^[a-z\d]$/i.test(event.key);
+  return event.metaKey || hasControl || isAltShortcut;
+}
 
 const isInFieldOrDialog = (): boolean =>
   document.querySelector('dialog[open]') !== null || document.activeElement?.matches(TEXT_FIELDS) === true;
@@ -22,15 +25,15 @@ const isInFieldOrDialog = (): boolean =>
 export function useTypingAtPrompt(isActive: boolean): void {
   useEffect(() => {
     if (!isActive) return undefined;
-    /** True if the last key was a `b`. Only the next one tells `begin` from a clicker's `bb`. */
-    let holdsB = false;
+    /** The last key if it was a `b` or `B`, or else empty. Only the next one tells `begin` from a clicker's `bb`. */
+    let heldKey = '';
     /** True if the reader has pressed Tab since the last click, and so means Space and Enter for the focused control. */
     let hasTabbed = false;
     /** True from a letter in a node's menu to the end of its line. A space closes the menu, but the rest is no command. */
     let isLineInMenu = false;
 
     const handleClick = (): void => {
-      holdsB = false;
+      heldKey = '';
       hasTabbed = false;
       isLineInMenu = false;
     };
@@ -46,8 +49,8 @@ export function useTypingAtPrompt(isActive: boolean): void {
       const { key } = event;
       // Shift is only the start of a capital or symbol, so a held `b` keeps waiting.
       if (key === 'Shift') return;
-      const followsB = holdsB;
-      holdsB = false;
+      const heldBefore = heldKey;
+      heldKey = '';
       if (isShortcut(event) || isInFieldOrDialog() || isMenuOpen() || isLineInMenu) return;
 
       const isEditingKey = isVisibleCharacter(key) || [' ', 'Backspace', 'Enter'].includes(key);
@@ -57,9 +60,9 @@ export function useTypingAtPrompt(isActive: boolean): void {
         resumeAtPrompt('');
       } else if (BLANK_KEYS.includes(key)) {
         // A first `b` is held back until the next key. A second one, or a full stop, is taken for the clicker's.
-        holdsB = key === 'b' && !followsB;
+        if (key !== '.' && heldBefore === '') heldKey = key;
       } else if (isVisibleCharacter(key)) {
-        resumeAtPrompt(followsB ? 'b' : '');
+        resumeAtPrompt(heldBefore);
       }
     };
 
