@@ -3,8 +3,11 @@ import { dataTypes } from '../../src/checkers/data-types.ts';
 import { models } from '../../src/checkers/index.ts';
 import { withInitialValues } from '../../src/checkers/initial-values.ts';
 import type { TypedHistory } from '../../src/checkers/model.ts';
+import { suggestInitialValues } from '../../src/checkers/suggest-initial-values.ts';
 import { isProblem } from '../../src/core/problem.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
+import { verdictBlocks } from '../../src/frontends/check/text-report.ts';
+import { toModelVerdict } from '../../src/frontends/check/verdict-by-key.ts';
 import { findReferenceDefinition } from '../oracle/definitions/index.ts';
 import { generateHistory } from '../oracle/generate/history.ts';
 import { type History, type Op, type OpValue, toColumns } from '../oracle/history.ts';
@@ -73,5 +76,33 @@ describe('a history with an initial value', () => {
     expect(result('register', 'nowhere=0')).toMatchObject({ what: '--initial: there is no key "nowhere"' });
     expect(result('register', 'x=')).toMatchObject({ what: '--initial: "x=" is not in the form key=value' });
     expect(result('counter', '0')).toMatchObject({ what: '--initial: a counter always starts empty' });
+  });
+});
+
+describe('the report on a generated history of transactions', () => {
+  it.each(['rw-register', 'list-append'])('never has an internal error: %s', (type) => {
+    const names = ['strict-serializable', 'serializable', 'snapshot-isolation', 'read-committed'];
+    let invalid = 0;
+    let suggestions = 0;
+    for (let i = 0; i < 1000; i++) {
+      const history = generateHistory(type, new Random(7, 3, i), { ...size, operations: 6, keys: 3 });
+      // In every other history, the registers start as 1 without saying so, and 1 may also be written.
+      const recorded = toCheckerInput(
+        type === 'rw-register' && i % 2 === 1 ? mapValues(history, (value) => value ?? '1') : history,
+      );
+      for (const model of models.filter(({ name }) => names.includes(name))) {
+        const result = toModelVerdict(model.name, recorded, runToCompletion(model.check(recorded, { steps: 20_000 })));
+        if (result.valid !== false) continue;
+        const parts = result.parts.map((part) => ({
+          ...part,
+          initialValues: suggestInitialValues({ model }, recorded, part.witness ?? []),
+        }));
+        expect(verdictBlocks({ ...result, parts }, 'history', recorded.columns)).not.toEqual([]);
+        invalid++;
+        if (parts.some(({ initialValues }) => initialValues !== undefined)) suggestions++;
+      }
+    }
+    expect(invalid).toBeGreaterThan(500);
+    if (type === 'rw-register') expect(suggestions).toBeGreaterThan(250);
   });
 });

@@ -183,6 +183,18 @@ describe('check: values', () => {
     expect(hintsFor(['{"p":0,"f":"txn","v":[["r","x",1],["r","y",2]],"c":1,"r":2}'])).toEqual(['"x=1,y=2"']);
   });
 
+  it('tests initial values on the transactions of the counterexample, whatever the length of the others', () => {
+    const txn = (p: number, v: string, c: number): string => `{"p":${p},"f":"txn","v":${v},"c":${c},"r":${c + 1}}`;
+    const shortFirst = [txn(0, '[["w","y",1]]', 1), txn(1, '[["r","x",0],["r","z",5]]', 3)];
+    expect(hintsFor(shortFirst)).toEqual(['"x=0,z=5"']);
+    const longFirst = [
+      txn(1, '[["w","x",1],["r","y",null],["r","y",null]]', 1),
+      txn(0, '[["r","z",3],["w","z",2]]', 3),
+      txn(0, '[["w","z",3],["r","x",null]]', 5),
+    ];
+    expect(workspace.run(['check', '-'], longFirst.join('\n')).code).toBe(1);
+  });
+
   it('does not offer a failed write as the value that was meant', () => {
     const failed = '{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :fail :f :write}\n';
     expect(workspace.run(['check', '-'], failed + read('"1"')).stdout).not.toContain('1 was written');
