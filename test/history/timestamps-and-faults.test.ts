@@ -108,6 +108,12 @@ describe('a nemesis fault', () => {
     expect(faults(lines.join('\n'))).toEqual(description);
   });
 
+  it.each(['constructor', '__proto__', 'toString'])('may be named %s', (name) => {
+    expect(faults([op(':invoke'), nemesis(`:${name}`), nemesis(`:${name}`), op(':ok')].join('\n'))).toEqual([
+      `${name} 1-2`,
+    ]);
+  });
+
   it('is recognized from keyword processes, in logs and in JSON', () => {
     expect(
       faults(

@@ -100,6 +100,18 @@ describe('`expect some`', () => {
   });
 });
 
+it.each([
+  ['partition', 'there was no such partition'],
+  ['write count=2', 'there were only 1'],
+])('a failed `expect some %s` does not explain the latest command', (filter, actual) => {
+  const [reply] = executeVerbatim(runScript('use etcd; set x 1'), `expect some ${filter}`);
+  expect(formatReply(reply).trim().split('\n').slice(1)).toEqual([`✗ expected some ${filter} but ${actual}`]);
+});
+
+it.each(['constructor', '__proto__'])('a malformed `expect %s` gets the general example', (word) => {
+  expect(String(runScript('use etcd').parse(`expect ${word} foo`))).toMatch(/for example: expect ok$/);
+});
+
 describe('the level at which an operation ran', () => {
   it.each([
     ['riak; read x', 'read level=quorum r=quorum pr=0', 'read level=one'],
