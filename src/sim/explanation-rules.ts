@@ -94,6 +94,8 @@ export interface ExplanationRule {
   readonly protectsWrites?: true;
   /** Set if the rule that answered the operation makes no sense without this one, so that `why` states this first. */
   readonly comesFirst?: true;
+  /** Set if `unansweredSummary` does not say what the operation lacked, so that `why` states it after the cause. */
+  readonly comesLast?: true;
   /** Set if the decision can determine the results of later operations. */
   readonly decides?: DecisionScope;
 }
