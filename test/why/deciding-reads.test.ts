@@ -8,6 +8,8 @@ describe('after a write with an unknown outcome, the advised read', () => {
   it.each([
     [cas('etcd', 'crash b c'), 'restart; settle; read k @a', 'shows'],
     [cas('etcd level=serializable', 'crash b c'), 'restart; settle; read k @a level=linearizable', 'shows'],
+    [cas('etcd read=lease', 'crash b c'), 'restart; settle; read k @a', 'may show'],
+    [cas('etcd bug=local-read', 'crash b c'), 'restart; settle; read k @a', 'may show'],
     [cas('cassandra', 'partition b'), 'heal; settle; read k @a level=SERIAL', 'shows'],
     [`${cas('mongodb', 'partition a')} timeout=1s`, 'heal; settle; read k @a readConcern=linearizable', 'shows'],
     ['dynamodb; set k 1; partition a; add k 1 @a', 'heal; settle; read k @a ConsistentRead=true', 'shows'],

@@ -38,11 +38,13 @@ export interface CopsWrite {
   readonly dependencies: readonly Dependency[];
   /** The client operation that made this write, for explanations. */
   readonly by: OpId;
+  /** The key's version at the origin when it accepted this write, or 0 if there was none. Also for explanations. */
+  readonly overwrites: LamportVersion;
 }
 
 type ClientMessage =
   | { readonly kind: 'get'; readonly key: string }
-  | ({ readonly kind: 'put' } & Omit<CopsWrite, 'version'>);
+  | ({ readonly kind: 'put' } & Omit<CopsWrite, 'version' | 'overwrites'>);
 
 export type CopsReply =
   | { readonly kind: 'got'; readonly value: string | null; readonly version: LamportVersion | undefined }
