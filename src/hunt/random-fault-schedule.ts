@@ -3,7 +3,7 @@ import type { SeededRandom } from '../core/random.ts';
 import type { OperationSpec } from '../systems/index.ts';
 import { type FaultInjectionContext, injectRandomFault, repairRandomFault } from './random-faults.ts';
 import { isWriteOperation, STICKY_CLIENT_PREFIX, type SwarmProfile } from './swarm-testing-profile.ts';
-import { formatExactDuration, type Trial } from './trial.ts';
+import { formatExactDuration, type LineOutcome, type Trial } from './trial.ts';
 import type { GoalViolation, RunMonitor } from './violation-monitor.ts';
 
 /** The step limit of a run is proportional to its number of operations, with a minimum. */
@@ -22,10 +22,10 @@ const FOLLOW_UP_WEIGHTS = [3, 2, 2, 2];
 const RECENT_VALUES = 3;
 
 /**
- * `no-violation`: the run finished without a violation. `inconclusive`: it ran out of
- * events or a line was rejected.
+ * `no-violation`: the run finished without a violation. Otherwise it was cut short, for the reason
+ * that `LineOutcome` gives.
  */
-export type ScheduleOutcome = GoalViolation | 'no-violation' | 'inconclusive';
+export type ScheduleOutcome = GoalViolation | 'no-violation' | Exclude<LineOutcome, 'done'>;
 
 /**
  * Generates and executes one run, command by command. Each choice sees the current cluster state,
@@ -102,7 +102,7 @@ export class RandomSchedule implements FaultInjectionContext {
   execute(line: string): void {
     if (this.outcome !== undefined) return;
     const outcome = this.trial.execute(line);
-    this.outcome = outcome === 'done' ? this.monitor.checkAfterLine(this.trial) : 'inconclusive';
+    this.outcome = outcome === 'done' ? this.monitor.checkAfterLine(this.trial) : outcome;
   }
 
   /** The leader with the highest term, or `NO_MACHINE`. */
@@ -155,7 +155,8 @@ export class RandomSchedule implements FaultInjectionContext {
     return `${prefix}${operation}${suffix}`;
   }
 
-  private formatOperation({ verb, params, registerTemplate }: OperationSpec, key: string): string {
+  private formatOperation(spec: OperationSpec, key: string): string {
+    const { verb, params, registerTemplate } = spec;
     if (registerTemplate !== undefined)
       return registerTemplate.replace('{key}', key).replace('{value}', () => this.nextValue());
     const filled = params.map((word) => {
@@ -164,7 +165,7 @@ export class RandomSchedule implements FaultInjectionContext {
       // The remaining parameter is the expected value of a compare-and-set.
       return this.values.length === 0 ? 'none' : this.random.pick(this.values.slice(-RECENT_VALUES));
     });
-    return [verb, ...filled].join(' ');
+    return [verb, ...filled, ...(spec.huntArguments?.(this.trial.setup.options) ?? [])].join(' ');
   }
 
   private nextValue(): string {
@@ -235,7 +236,7 @@ export class RandomSchedule implements FaultInjectionContext {
 
     const limitUs = nowUs + Math.min(wantedUs, trial.longestExactWaitUs);
     const waitedUs = trial.waitUntil(limitUs, () => monitor.observeLeaders(trial));
-    this.outcome = waitedUs === undefined ? 'inconclusive' : monitor.checkAfterLine(trial);
+    this.outcome = waitedUs === undefined ? 'budget-exhausted' : monitor.checkAfterLine(trial);
   }
 
   /** Waits for a role or leader change, and sometimes slightly longer. */
@@ -246,7 +247,7 @@ export class RandomSchedule implements FaultInjectionContext {
       () => this.monitor.checksEveryEvent && this.monitor.observeLeaders(this.trial),
     );
     if (change === 'budget-exhausted') {
-      this.outcome = 'inconclusive';
+      this.outcome = change;
       return;
     }
     if (change.nodeId !== undefined && this.random.chance(0.5)) this.victim = change.nodeId;

@@ -100,15 +100,17 @@ function injectSkew(context: FaultInjectionContext, name: string): void {
 
 /** Models an uninformed operator, who runs a random failover command on random responsive nodes. */
 function injectFailover(context: FaultInjectionContext): void {
-  const { verb, params } = context.random.pick(failoverCommandsOf(context.trial.state.system));
+  const { system, options } = context.trial.setup;
+  const spec = context.random.pick(failoverCommandsOf(system));
   const available = allNodes(context).filter(
     (nodeId) => context.trial.node(nodeId).up && !context.trial.node(nodeId).paused,
   );
-  const nodeParameters = params.filter((word) => word.startsWith('node'));
-  if (available.length < nodeParameters.length) return;
+  const nodeParameters = spec.params.filter((word) => word.startsWith('node')).map(() => '{node}');
+  const words = [spec.verb, ...nodeParameters, ...(spec.huntArguments?.(options) ?? [])];
+  if (available.length < words.filter((word) => word.includes('{node}')).length) return;
   // Each node is removed from `available` as it is drawn, so the parameters get different nodes.
-  const nodes = nodeParameters.flatMap(() => available.splice(context.random.int(0, available.length - 1), 1));
-  context.execute([verb, ...nodes.map((nodeId) => context.name(nodeId))].join(' '));
+  const drawNode = (): string => formatNodes(context, available.splice(context.random.int(0, available.length - 1), 1));
+  context.execute(words.join(' ').replaceAll('{node}', drawNode));
 }
 
 /**

@@ -28,6 +28,8 @@ export interface TrialResult {
   readonly faults: number;
   /** True if the run was cut short without a verdict. */
   readonly inconclusive: boolean;
+  /** True if a rejected command cut it short, rather than the event limit. */
+  readonly rejected: boolean;
   readonly found: HuntCounterexample | undefined;
 }
 
@@ -90,7 +92,7 @@ export function replayTrial(
   const monitor = new RunMonitor(goal, expectations);
   for (const [i, line] of script.entries()) {
     const outcome = fullWaits ? trial.execute(line) : executeMonitored(trial, monitor, line);
-    if (outcome === 'budget-exhausted') return toTrialResult(trial, 'inconclusive');
+    if (outcome === 'budget-exhausted') return toTrialResult(trial, outcome);
     // A rejected line may have used up a command number, so start again without it.
     if (outcome === 'refused')
       return replayTrial({ statementCache, expectations, goal }, setup, script.toSpliced(i, 1), fullWaits);
@@ -131,9 +133,9 @@ function toTrialResult(trial: Trial, outcome: ScheduleOutcome): TrialResult {
     us: state.world.nowUs,
     operations: state.history.items.length + state.open.size,
     faults: trial.faults,
-    inconclusive: outcome === 'inconclusive',
-    found:
-      outcome === 'no-violation' || outcome === 'inconclusive' ? undefined : toCounterexample(trial, setup, outcome),
+    inconclusive: outcome === 'budget-exhausted' || outcome === 'refused',
+    rejected: outcome === 'refused',
+    found: typeof outcome === 'string' ? undefined : toCounterexample(trial, setup, outcome),
   };
 }
 

@@ -2,11 +2,13 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseHuntBounds } from '../../src/commands/hunt/hunt.ts';
 import { isProblem } from '../../src/core/problem.ts';
+import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import { parseFaultKinds } from '../../src/hunt/fault-kinds.ts';
 import { describeHunt, describeSearchEffort, wrapAsComment } from '../../src/hunt/report.ts';
 import { type RunOrError, RunResultCollector } from '../../src/hunt/result-collector.ts';
+import { runHunt } from '../../src/hunt/search.ts';
 import { DEFAULT_HUNT_LIMITS } from '../../src/hunt/search-limits.ts';
-import { tryCreateHunt } from './helpers.ts';
+import { createHunt, tryCreateHunt } from './helpers.ts';
 
 describe('hunt arguments', () => {
   it.each([
@@ -80,6 +82,8 @@ describe('fault lists', () => {
     ['crsh', /did you mean crash/],
     ['none,crash', /cannot be combined/],
     [',', /no fault is named/],
+    ['constructor', /there is no fault "constructor"/],
+    ['crash,__proto__', /there is no fault "__proto__"/],
   ])('rejects %s', (input, message) => {
     expect(String(parseFaultKinds(input))).toMatch(message);
   });
@@ -92,6 +96,7 @@ describe('hunt results', () => {
     operations: 2,
     faults: 1,
     inconclusive: false,
+    rejected: false,
     found: undefined,
     ...overrides,
   });
@@ -102,6 +107,7 @@ describe('hunt results', () => {
       makeResult(),
       makeResult(),
       makeResult({ inconclusive: true }),
+      makeResult({ inconclusive: true, rejected: true }),
       makeResult(),
       makeResult({ found }),
       { error: 'a bug' },
@@ -153,10 +159,33 @@ describe('hunt results', () => {
 
   it('summarize the search effort', () => {
     const hunt = tryCreateHunt('stale read', 'etcd', { faults: [] });
-    const tally = { runs: 40_000, events: 12_345_678, us: 3_600_000_000, operations: 1, faults: 0, inconclusive: 2 };
+    const tally = {
+      runs: 40_000,
+      events: 12_345_678,
+      us: 3_600_000_000,
+      operations: 1,
+      faults: 0,
+      inconclusive: 2,
+      rejected: 0,
+    };
     expect(isProblem(hunt) ? '' : describeSearchEffort(hunt, tally)).toBe(
       'tried with seed 1: 1 operation, no faults, 12,345,678 events, 1 h of virtual time; 2 runs exceeded 40,000 events and were inconclusive',
     );
+  });
+
+  it('blame the event limit only for the runs that reached it', () => {
+    // This cluster rejects every `cas`.
+    const hunt = createHunt('diverged', 'cassandra commit-level=SERIAL', { runs: 10, faults: [] });
+    const { tally } = runToCompletion(runHunt(hunt));
+    expect(tally.rejected).toBeGreaterThan(1);
+    const rejections = `${tally.rejected} runs ended at a command that the cluster rejects and were inconclusive`;
+    expect(describeSearchEffort(hunt, tally).split('; ').slice(1)).toEqual([rejections]);
+
+    const withLongRun = { ...tally, inconclusive: tally.inconclusive + 1 };
+    expect(describeSearchEffort(hunt, withLongRun).split('; ').slice(1)).toEqual([
+      '1 run exceeded 40,000 events and was inconclusive',
+      rejections,
+    ]);
   });
 });
 

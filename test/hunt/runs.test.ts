@@ -53,6 +53,19 @@ describe('a hunt run', () => {
     });
   }
 
+  it.each([
+    ['cassandra level=ANY', /read [xy] level=ONE/],
+    ['cassandra cl=any', /read [xy] level=ONE/],
+    ['redis cluster-enabled=true', /^failover @[a-c] takeover=true$/],
+    ['redis cluster=yes nodes=6', /^failover @[a-f] takeover=true$/],
+  ])('on %s has only commands that the cluster accepts', (cluster, adapted) => {
+    const hunt = createHunt('lost write', cluster);
+    const runs = Array.from({ length: 15 }, (_, run) => run);
+    expect(runs.filter((run) => runRandomTrial(hunt, run).inconclusive)).toEqual([]);
+    const lines = runs.flatMap((run) => playRandomTrial(cluster, 'lost write', run).lines);
+    expect(lines).toContainEqual(expect.stringMatching(adapted));
+  });
+
   it('depends only on the seed and the run number', () => {
     const script = (seed: number, run: number, before: readonly number[]): unknown => {
       const hunt = createHunt('not linearizable', 'etcd bug=local-read', { seed });
@@ -131,6 +144,14 @@ describe('a counterexample', () => {
       expect(session.system).toBe(cluster.split(' ')[0]);
     });
   }
+
+  it.each([
+    ['cassandra level=ANY', 'powerloss'],
+    ['redis cluster-enabled=true nodes=6', 'failover'],
+  ] as const)('shows a lost write on %s after a %s', (cluster, fault) => {
+    const { found } = findFirstViolation(createHunt('lost write', cluster, { faults: [fault] }), 100);
+    expect(runInSession(counterexampleScript(found)).replies.at(-1)?.rows.at(-1)?.held).toBe(true);
+  });
 
   it('is not found in a correct system', () => {
     for (const property of ['not linearizable', 'two leaders', 'diverged', 'lost write']) {

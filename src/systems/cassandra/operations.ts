@@ -50,7 +50,14 @@ export const operations: readonly OperationSpec[] = [
     example: 'set x apple level=quorum',
     buildRequest,
   },
-  { ...standardOperations.read, help: 'SELECT v FROM kv WHERE k = key', example: 'read x level=quorum', buildRequest },
+  {
+    ...standardOperations.read,
+    help: 'SELECT v FROM kv WHERE k = key',
+    example: 'read x level=quorum',
+    buildRequest,
+    // ANY is a level for writes only, and ONE is the weakest for reads.
+    huntArguments: ({ level }) => (level === 'ANY' ? ['level=ONE'] : []),
+  },
   { ...standardOperations.delete, help: 'DELETE FROM kv WHERE k = key: writes a tombstone', buildRequest },
   {
     ...standardOperations.cas,

@@ -144,6 +144,7 @@ export const operations: readonly OperationSpec[] = [
     example: 'failover',
     buildRequest: requestFor(buildFailover),
     hunt: true,
+    huntArguments: (options) => (options['cluster-enabled'] === 'true' ? ['@{node}', 'takeover=true'] : []),
   },
 ];
 
