@@ -113,7 +113,7 @@ function commandHelp(context: CommandContext, command: Command, verb: string): r
  * Lists a system's guarantees, for example `monotonic-reads with level=QUORUM; exceptions include
  * powerloss`. The exceptions are the known ones, and need not be complete.
  */
-function renderGuarantees({ guarantees }: System): readonly Block[] {
+function renderGuarantees({ guarantees, guaranteeException }: System): readonly Block[] {
   if (guarantees.length === 0) return [];
   const lines = guarantees.map(({ model, with: options, unless, requiresStickyClients }): Line => {
     const clientClause = requiresStickyClients === true ? ', for a client that stays on one node' : '';
@@ -121,6 +121,7 @@ function renderGuarantees({ guarantees }: System): readonly Block[] {
     const when = ` with ${options || 'the default options'}${clientClause}${exception}`;
     return ['  ', styled(model, 'command'), when];
   });
+  if (guaranteeException !== undefined) lines.push(['  ', guaranteeException]);
   return [textBlock([styled('guarantees', 'heading')]), textBlock(...lines)];
 }
 
