@@ -17,6 +17,15 @@ const HUNT_RUNS = 150;
 const SEARCH = 'find how do I prove CAP?';
 const PAGE_TURN_PAUSE_MS = 100;
 
+const SERIALIZABLE_SCRIPTS = {
+  '3,000 serializable transactions':
+    'use rdbms isolation=serializable; set x 0; set y 0\n' +
+    'ana: begin; ana: read x; bo: begin; bo: read y; ana: add y 1; ana: commit; bo: read x; bo: commit\n'.repeat(1500),
+  '6,000 reads behind a waiting commit':
+    'use postgresql isolation=serializable synchronous_standby_names=b\n' +
+    `set x 0; set y 0; partition b; ana: set x 1\n${'read x; read y\n'.repeat(3000)}`,
+};
+
 interface Checkout {
   readonly cli: string;
   readonly home: TemporaryHome;
@@ -53,17 +62,36 @@ async function compare<T>(
   return { label, samples: ratios(samples.new, samples.old), unit: 'x', note };
 }
 
-/** Events per CPU second of a whole `hunt` process, including start-up and checking. */
-function measureEventRate({ cli }: Checkout, system: string, violation: string): number {
+/** Runs a whole process, and returns its output and its CPU time. */
+function runMeasured(args: readonly string[]): { readonly stdout: string; readonly cpuUs: number } {
   const preload = new URL('./programs/report-usage.js', import.meta.url).href;
-  const args = [cli, 'hunt', violation, '--system', system, '--runs', String(HUNT_RUNS), '--jobs', '1', '--json'];
   const run = spawnSync(process.execPath, ['--import', preload, ...args], {
     stdio: ['ignore', 'pipe', 'inherit', 'pipe'],
+    maxBuffer: Number.POSITIVE_INFINITY,
   });
   if (run.status !== 0) throw new Error(`${args.join(' ')} exited with ${run.status ?? run.signal}`);
-  const { events }: { events: number } = JSON.parse(String(run.stdout));
   const usage: NodeJS.ResourceUsage = JSON.parse(String(run.output[3]));
-  return (events * 1e6) / (usage.userCPUTime + usage.systemCPUTime);
+  return { stdout: String(run.stdout), cpuUs: usage.userCPUTime + usage.systemCPUTime };
+}
+
+/** Events per CPU second of a whole `hunt` process, including start-up and checking. */
+function measureEventRate({ cli }: Checkout, system: string, violation: string): number {
+  const args = [cli, 'hunt', violation, '--system', system, '--runs', String(HUNT_RUNS), '--jobs', '1', '--json'];
+  const { stdout, cpuUs } = runMeasured(args);
+  const { events }: { events: number } = JSON.parse(stdout);
+  return (events * 1e6) / cpuUs;
+}
+
+async function compareSerializable(checkouts: Pair<Checkout>): Promise<readonly Metric[]> {
+  const script = join(checkouts.new.home.path, 'serializable.cap');
+  const metrics: Metric[] = [];
+  for (const [name, text] of Object.entries(SERIALIZABLE_SCRIPTS)) {
+    writeFileSync(script, text);
+    const comparison: Comparison = { label: `CPU time: ${name}`, unit: 'ms', rounds: 5, warmupRounds: 0 };
+    const metric = await compare(comparison, checkouts, ({ cli }) => runMeasured([cli, 'run', script]).cpuUs / 1000);
+    metrics.push({ ...metric, target: { atMost: 1.1 } });
+  }
+  return metrics;
 }
 
 /** Opens the book and waits for its prompt, which does not depend on a version's chapter text. */
@@ -178,6 +206,7 @@ export async function compareCheckouts(newRoot: string, oldRoot: string): Promis
       };
       metrics.push(await compare(comparison, checkouts, (checkout) => measureEventRate(checkout, system, violation)));
     }
+    metrics.push(...(await compareSerializable(checkouts)));
     return [...metrics, await compareKeyLatency(checkouts), await comparePageTurn(checkouts)];
   } finally {
     TestTerminal.killAll();
