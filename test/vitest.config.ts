@@ -16,6 +16,7 @@ const SLOW_TESTS = [
   'why/first-experiments/first-experiments',
   'transcripts',
   'properties/systems',
+  'properties/laws/',
   'book.test',
   'workshops',
   'hunt/',

@@ -1,0 +1,89 @@
+import type { Operation } from '../../../src/history/operation.ts';
+import type { Run } from './run.ts';
+
+/** Chooses the next operation of a client, such as `read x`, from what has happened so far. */
+export type Workload = (run: Run, client: string, history: readonly Operation[]) => string;
+
+/** A value that no earlier command has written. */
+const newValue = (run: Run): string => `v${run.session.commands}`;
+
+const SHARED_KEYS = ['x', 'y'];
+
+/** Each client reads both keys in turn, and may then write one. Its writes therefore depend on those of the others. */
+export const readsThenWrite: Workload = (run, client, history) => {
+  const [previous, last] = [undefined, undefined, ...history.filter((op) => op.client === client)].slice(-2);
+  const hasReadBoth = previous?.effect === 'read' && last?.effect === 'read';
+  if (hasReadBoth && run.chance(60)) return `set ${run.pick(SHARED_KEYS)} ${newValue(run)}`;
+  return `read ${last?.effect === 'read' ? SHARED_KEYS.find((key) => key !== last.key) : run.pick(SHARED_KEYS)}`;
+};
+
+/** Reads and writes of one key. */
+export const register: Workload = (run) => (run.chance(35) ? `set x ${newValue(run)}` : 'read x');
+
+/** Clients compete to replace the latest value of one key that any of them has been told of. */
+export const compareAndSet: Workload = (run, _client, history) => {
+  if (run.chance(35)) return 'read x';
+  const latest = history.filter(({ status }) => status === 'ok').sort((a, b) => b.returnRank - a.returnRank)[0];
+  return `cas x ${latest?.value ?? 'none'} ${newValue(run)}`;
+};
+
+/** Writes 1 to a new key with the verb, or reads one of the latest keys. No write can then hide the fate of another. */
+export function newKeys(verb: 'set' | 'add' | 'append'): Workload {
+  return (run, _client, history) => {
+    const recent = history.filter(({ effect }) => effect !== 'read').slice(-3);
+    if (recent.length > 0 && run.chance(40)) return `read ${run.pick(recent).key}`;
+    return `${verb} k${run.session.commands} 1`;
+  };
+}
+
+/** One client at each server. They work concurrently, and each sends one operation at a time. */
+export class Clients {
+  private readonly run: Run;
+  private readonly workload: Workload;
+  private readonly areSticky: boolean;
+  private readonly clientAt: Map<string, string>;
+
+  /** A sticky client sends everything to its own server. Any other also lets its driver choose, or tries elsewhere. */
+  constructor(run: Run, servers: readonly string[], workload: Workload, areSticky: boolean) {
+    this.run = run;
+    this.workload = workload;
+    this.areSticky = areSticky;
+    this.clientAt = new Map(servers.map((server) => [server, `${server}-client`]));
+  }
+
+  /** In each step, every idle client starts an operation, and then up to `maxStepMs` pass. */
+  work(steps: number, maxStepMs: number): void {
+    for (let step = 0; step < steps; step++) {
+      const history = this.run.operations;
+      for (const [server, client] of this.run.shuffle([...this.clientAt]))
+        if (!isWaiting(history, client)) this.run.execute(this.address(server, client, history));
+      this.run.execute(`wait ${this.run.between(1, 10) * maxStepMs * 100}us`);
+    }
+  }
+
+  /** The idle clients read the key of the latest write, one after another, which shows whether the servers agree. */
+  readInTurn(): void {
+    const history = this.run.operations;
+    const key = history.findLast(({ effect }) => effect !== 'read')?.key;
+    if (key === undefined) return;
+    for (const [server, client] of this.run.shuffle([...this.clientAt]))
+      if (!isWaiting(history, client)) this.run.execute(`${client}: read ${key} @${server} &; wait 4ms`);
+  }
+
+  /** Puts a new client in the place of each one that is waiting, so that an unresponsive server gets more requests. */
+  replaceWaiting(): void {
+    const history = this.run.operations;
+    for (const [server, client] of this.clientAt)
+      if (isWaiting(history, client)) this.clientAt.set(server, `${server}-client${this.run.session.commands}`);
+  }
+
+  private address(server: string, client: string, history: readonly Operation[]): string {
+    const operation = this.workload(this.run, client, history);
+    if (this.areSticky || this.run.chance(50)) return `${client}: ${operation} @${server} &`;
+    if (this.run.chance(50)) return `${client}@${server}: ${operation} &`;
+    return `${client}: ${operation} @${this.run.pick([...this.clientAt.keys()])} &`;
+  }
+}
+
+export const isWaiting = (history: readonly Operation[], client: string): boolean =>
+  history.some((operation) => operation.client === client && operation.pending);
