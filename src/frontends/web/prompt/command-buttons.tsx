@@ -28,7 +28,7 @@ export function CommandButtons({ label, commands, onPick }: CommandButtonsProps)
     <div className="command-suggestions">
       <fieldset ref={list} className="command-buttons" aria-label={label}>
         {commands.map((command) => (
-          <button key={command} type="button" onClick={() => pick(command)}>
+          <button key={command} type="button" data-repeatable={command === 'undo'} onClick={() => pick(command)}>
             {command}
           </button>
         ))}
