@@ -122,6 +122,37 @@ test('a draft can be submitted after reading on, and Download names it until the
   expect(await dialog.getByRole('alert').count()).toBe(0);
 });
 
+describe('typing that began at the prompt', () => {
+  async function openIntro(): Promise<Page> {
+    const page = await openPage(`${await exportChapter(LESSON)}#intro`);
+    await page.getByRole('textbox', { name: 'Command', exact: true }).click();
+    return page;
+  }
+
+  test('goes to the box of a question that the reader reads on to', async () => {
+    const page = await openIntro();
+    await page.keyboard.press('PageDown');
+    await page.keyboard.type('It must; so');
+    expect(await box(page).inputValue()).toBe('It must; so');
+  });
+
+  test('stays there after a jump, and at a question with a draft', async () => {
+    const page = await openIntro();
+    await page.keyboard.type('learn why\n');
+    await box(page).waitFor();
+    await page.keyboard.type('back\n');
+    await box(page).waitFor({ state: 'detached' });
+
+    await page.keyboard.press('PageDown');
+    await box(page).fill(TEXT);
+    await page.getByRole('textbox', { name: 'Command', exact: true }).click();
+    await page.keyboard.type('go back\n');
+    await box(page).waitFor({ state: 'detached' });
+    await page.keyboard.type('next\nhelp');
+    expect(await box(page).inputValue()).toBe(TEXT);
+  });
+});
+
 test('the box grows with its text', async () => {
   const page = await openQuestion();
   await box(page).fill(`${'A long paragraph of an answer. '.repeat(30)}\n\n`.repeat(3));
