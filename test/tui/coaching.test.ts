@@ -110,10 +110,11 @@ describe('suggested commands', () => {
 
   it.each(exercisesOfKind('do', 'diagnose'))('only explain or inspect, and work, in %s', async (name) => {
     const reader = await openExercise(name);
-    const helpFor = exerciseSuggestions(reader.state.reading) ?? expect.unreachable();
-    expect([...helpFor.keys()].filter((text) => !NEUTRAL.test(text) && !PATTERN.test(text))).toEqual([]);
+    const patterns = exerciseSuggestions(reader.state.reading) ?? expect.unreachable();
+    expect([...patterns].filter((text) => !NEUTRAL.test(text) && !PATTERN.test(text))).toEqual([]);
     const shown = [...commandsToTry(reader.state.reading), ...commandButtonsFor(reader.state)];
-    const suggested = new Set(shown.map((text) => helpFor.get(text) ?? text));
+    const isPattern = (text: string) => patterns.has(text) && !text.startsWith('help ');
+    const suggested = new Set(shown.map((text) => (isPattern(text) ? `help ${text.split(' ')[0]}` : text)));
     expect([...suggested].filter((command) => !NEUTRAL.test(command))).toEqual([]);
     for (const command of [...suggested].filter((text) => text.startsWith('help '))) {
       await reader.type(command);

@@ -39,13 +39,13 @@ export function exampleCommands(reading: ReaderState): readonly string[] {
 
 /**
  * An exercise suggests only the pattern or the help of each of its verbs, in alphabetical order,
- * because an example's commands can be its solution. Maps each suggestion to its `help` command.
+ * because an example's commands can be its solution.
  */
-export function exerciseSuggestions(reading: ReaderState): ReadonlyMap<string, string> | undefined {
+export function exerciseSuggestions(reading: ReaderState): ReadonlySet<string> | undefined {
   const part = currentExercise(reading);
   const verbs = part?.interaction.cluster?.usefulVerbs(part.exercise).filter((verb) => !NEVER_SUGGESTED.has(verb));
   const system = (part && reading.exerciseClusters.get(part)?.overview.system) ?? '';
-  return verbs && new Map(verbs.sort().map((verb) => [commandPattern(verb, system) ?? `help ${verb}`, `help ${verb}`]));
+  return verbs && new Set(verbs.sort().map((verb) => commandPattern(verb, system) ?? `help ${verb}`));
 }
 
 const taughtCommands = new WeakMap<PagePart, readonly string[]>();
@@ -87,7 +87,7 @@ export function levelCommands(reading: ReaderState): readonly string[] {
 }
 
 export function commandsToTry(reading: ReaderState): readonly string[] {
-  const commands = [...(exerciseSuggestions(reading)?.keys() ?? exampleCommands(reading))];
+  const commands = [...(exerciseSuggestions(reading) ?? exampleCommands(reading))];
   if (isClusterHidden(reading)) return [...commands, ...WHILE_HIDDEN];
   const hasSeenExamples =
     revealedParts(reading).some(isRun) || reading.scenes.slice(0, reading.scene).some(({ parts }) => parts.some(isRun));
