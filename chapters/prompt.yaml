@@ -33,6 +33,9 @@ phrases:
     is there a (way|command) to|is it possible to|what is command (to|for)|(which|what) command( to| will)?|
     do you know|i wonder|help me(?= \w+ \w)|what (if|happens if|happens when) (i|we)
   question: what|who|which|where|when|why|how|is|are|was|were|do|does|did|can|could|should|will|would|has|have|am|explain|tell|i
+  doubt: |-
+    (i )?(still |really |just )?(do|can) not (quite |really )?(understand|get|see|know)|(i am )?(confused|not sure)|
+    i (want|need|would like) to (know|understand|learn)|help me understand
   a: '(?:(?:a|an|one|some|any|this|that|my|another) )?'
   show: |-
     (?:show|list|display|print|view|see|inspect|check|dump|describe|get|give|watch|look at|look inside|open|tell)(?: me| us)?
