@@ -397,6 +397,21 @@ describe('the solution of a command exercise', () => {
     expect(show.screen).toContain('· x@a = 2');
   });
 
+  it("starts with an empty checklist, and a step back restores the attempt's", () => {
+    const goal = 'goal: |\n  expect x@a = 1\n  expect y@a = 2\nsolution: |\n  set x 1\n  set y 2';
+    const show = new HeadlessPresentation(
+      talk(`## Buy\n~~~exercise\nkind: do\nslug: buy\ntitle: Buy\nquestion: Buy it.\n${goal}\n~~~\n`),
+    );
+    forwardUntil(show, '· y@a = 2');
+    enter(show, 'set y 2');
+    expect(show.screen).toContain('✓ y@a = 2');
+    show.press('escape');
+    show.press('pagedown');
+    expect(show.screen).toContain('· y@a = 2');
+    show.press('pageup');
+    expect(show.screen).toContain('✓ y@a = 2');
+  });
+
   it('leaves the goal open if it is wrong', () => {
     expect(forwardUntil(withSolution(3), 'step 4/4').at(-1)).toContain('· x@a = 2');
   });
