@@ -53,6 +53,21 @@ it.each([
   expect([labelOf(skill), skill.status]).toEqual([label, 'strong']);
 });
 
+it('lists the labs only once one of them is passed', () => {
+  const overviewOf = (progress) =>
+    render(describeProgress({ chapters: book, progress, now: { day: 0, ms: 0 } }), {
+      width: 200,
+      colour: false,
+      ascii: false,
+    }).join('\n');
+  expect(overviewOf(EMPTY_PROGRESS)).toContain('Labs run in the shell');
+  expect(overviewOf(EMPTY_PROGRESS)).not.toContain('not passed');
+  const solved = { ...EMPTY_EXERCISE_PROGRESS, state: 'solved' };
+  expect(overviewOf(recordExerciseProgress(EMPTY_PROGRESS, 'cap-tutor-labs', 'durable', solved))).toContain(
+    'not passed',
+  );
+});
+
 it('finds an answer that was stored as the bare outcome', () => {
   const { choices } = chapter.sections[0].blocks.find(({ kind }) => kind === 'run').prediction;
   const index = recordedChoice(choices, { ...EMPTY_EXERCISE_PROGRESS, answer: { text: 'fail', expect: 'fail' } });

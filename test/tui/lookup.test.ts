@@ -16,6 +16,18 @@ describe('find', () => {
     },
   );
 
+  it('says how to see the start of a section that opens further down, which stays a look-up', async () => {
+    const reader = await readerAt('1.1');
+    const { at } = reader.state.progress;
+    await reader.type('find semi-synchronous fallback');
+    await reader.press('return');
+    expect(reader.screen).toContain("Type back to return to 1.1. For the section's start, press PgUp.");
+    while (reader.state.top > 0) await reader.press('pageup');
+    expect(reader.state.progress.at).toBe(at);
+    await reader.type('back');
+    expect(reader.screen).toMatch(/^ 1\.1 /);
+  });
+
   it.each(['two-receipts', '1.1'])('back restores the cluster and the bookmark of %s', async (name) => {
     const reader = await readerAt(name);
     await reader.type('set note mine');
