@@ -9,7 +9,10 @@ const workspace = new CliWorkspace();
 afterAll(() => workspace.remove());
 
 it('verifies a new starter, a script, and sections written for separate clusters', () => {
-  expect(workspace.run(['author', 'new', 'new.md']).code).toBe(0);
+  expect(workspace.run(['author', 'new', 'new.md'])).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('test it with `cap-tutor author check`'),
+  });
   workspace.writeFile('quits.cap', 'set x 1\nexpect ok\nquit\nexpect fail\n');
   workspace.writeFile('separate.md', '## A\n```cap\ncrash b; crash c\n```\n## B\n```cap\nset x 1\nexpect ok\n```\n');
   const { code, stderr } = workspace.run(['verify', 'new.md', 'quits.cap', 'separate.md']);

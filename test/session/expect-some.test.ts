@@ -18,6 +18,14 @@ const LATE_WRITE = 'set x 1; settle; pause a 20s; ana: set x 2 @a';
 const manyWritesTo = (key: string) => Array.from({ length: 40 }, (_, i) => `set ${key} v${i} @b`).join('; ');
 
 describe('`expect some`', () => {
+  it.each([
+    ['write of sale paid ok', /^put `and` between two tests; a value of several words needs quotes/],
+    ['read stale not lost', /^put `and` between two tests/],
+    ['read sold out', /^a value of several words needs quotes.*put `and` between two tests$/],
+  ])('gives the likelier remedy first for `%s`', (query, remedy) => {
+    expect(runScript('use etcd').parse(`expect some ${query}`).remedy).toMatch(remedy);
+  });
+
   it.each(systems)('finds each operation of $name by the words that ran it', (system) => {
     const start = runScript(`use ${system.name}`);
     for (const { verb, example, params } of system.operations) {
