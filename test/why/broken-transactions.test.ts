@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { openSession } from '../../src/commands/index.ts';
 import { followAdvice, run, systemsWith } from './follow-advice.ts';
 
-const OUTSIDE = 'runs outside the rolled-back transaction';
+const OUTSIDE = 'runs outside the rolled-back transaction, whose earlier writes stay undone';
 
 describe.each(systemsWith('begin'))('a transfer on %s', (system) => {
   const start = `${system}; set alice 100; set bob 100; settle; begin; add alice -30`;

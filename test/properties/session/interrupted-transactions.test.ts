@@ -180,3 +180,133 @@ it.each(SERVERS)('statements and faults in any order give no false verdict on $s
     expect(shareOf(feature), feature).toBeGreaterThan(0.05);
   expect(shareOf('excluded')).toBeLessThan(0.05);
 });
+
+// What `why` says about a statement that timed out is true, and its advice applies no change twice. In these scenes
+// node b runs, and a can be made its replica, which discards a's open transactions and waiting statements.
+
+const EXPLAINED_SERVERS = [
+  { system: 'rdbms', levels: POSTGRESQL_LEVELS, resets: ['crash a; restart a'] },
+  { system: 'postgresql a b', levels: POSTGRESQL_LEVELS, resets: ['promote b; follow a b'] },
+  { system: 'mysql a b', levels: MYSQL_LEVELS, resets: ['promote b; clone a b', 'promote b; follow a b'] },
+];
+const CLIENTS = ['ana', 'ben', 'cy'];
+
+/** In the scene, each `#` becomes another power of 4, so a row's value shows how often each write has been applied. */
+function anyContendedScene({ system, levels, resets }) {
+  const statement = weighted(
+    [6, fc.constantFrom('add x #', 'add x #', 'add y #')],
+    [2, fc.constantFrom('set x #', 'cas x 0 #', 'delete x', 'read x')],
+    [2, fc.constant('begin')],
+    [2, fc.constantFrom('commit', 'commit', 'rollback')],
+  );
+  const limit = fc.constantFrom(' timeout=1s', ' timeout=1s', ' timeout=1s', ' timeout=1s &', ' &; cancel');
+  const client = fc.constantFrom(...CLIENTS);
+  const step = weighted(
+    [8, fc.tuple(client, statement, limit).map(([name, ...words]) => `${name}: ${words.join('')}`)],
+    [
+      2,
+      client.map((name) => ['ana: commit timeout=1s', `partition ${name} | a`, `${name}: add x # timeout=1s`, 'heal']),
+    ],
+    [1, client.map((name) => [`partition ${name} | a`, `${name}: commit timeout=1s`, 'heal'])],
+    [2, fc.oneof(anyFaultOrRepair, fc.constantFrom('partition ben | a', 'wait 1m'))],
+    [1, fc.constantFrom(...resets)],
+  );
+  const steps = fc.array(step, { minLength: 5, maxLength: 8 }).map((lines) => lines.flat().slice(0, 20));
+  return fc.tuple(fc.constantFrom(...levels), anySeed, steps).map(([{ isolation }, seed, lines]) => {
+    const start = [`use ${system} isolation=${isolation} seed=${seed}`, 'set x 0; set y 0', 'ana: begin; ana: add x #'];
+    return [...start, 'ben: begin; ben: add y #', ...lines].map((line, i) => line.replace('#', `${4 ** i}`));
+  });
+}
+
+/** Ends every fault and transaction, so that each statement that can still take effect does. */
+const FINISH = `heal; restart a; resume a; wait 5s; ${CLIENTS.map((client) => `${client}: commit timeout=1s`).join('; ')}; wait 3h`;
+
+/** The most often that any node shows the write of this amount in a committed row. */
+function timesCommitted(session, amount) {
+  const values = session.overview().nodes.flatMap(({ values }) => values.map(({ value }) => Number(value)));
+  return Math.max(0, ...values.map((value) => Math.floor(value / amount) % 4));
+}
+
+const amountOf = ({ command }) => Number(/(?:add|set|cas) [xy](?: 0)? ([1-9]\d*)/.exec(command)?.[1]);
+const waitingStatementsOf = ({ state }) =>
+  state.world.machines.flatMap(({ processes }) => processes.flatMap(({ memory }) => memory?.blocked ?? []));
+
+/** Returns what the scene exercised. */
+function expectTrueExplanations(lines) {
+  const session = openSession();
+  const seen = new Set();
+  const doomedAmounts = [];
+  const saidToWait = new Set();
+  const explain = (n = '') => executeVerbatim(session.fork(), `why ${n}`)[0].rows.at(-1)?.explanation;
+
+  function expectTrueSummary({ n, summary }, message) {
+    const results = [...session.state.results.map.values()];
+    if (summary.includes('its transaction cannot commit')) {
+      seen.add('lostTransaction');
+      const { txn } = session.state.results.get(n);
+      doomedAmounts.push(
+        ...results
+          .filter((row) => row.txn === txn)
+          .map(amountOf)
+          .filter(Number.isInteger),
+      );
+    }
+
+    if (summary.includes('is still waiting at')) {
+      seen.add('stillWaiting');
+      saidToWait.add(n);
+      expect(
+        waitingStatementsOf(session).map(({ query }) => query.op),
+        `${message}\nwhy ${n}`,
+      ).toContain(n);
+      expect(summary, message).not.toContain('cannot commit');
+    } else if (saidToWait.delete(n)) seen.add('noLongerWaiting');
+  }
+
+  function expectSafeRemedies({ n, remedies }, message) {
+    const amount = amountOf(session.state.results.get(n));
+    for (const [commands, warning] of remedies) {
+      if (warning !== undefined && !warning.includes('works now')) continue;
+      if (!new RegExp(`add [xy]\\S* ${amount}\\b`).test(commands)) continue;
+      seen.add('repeatedAdd');
+      const followed = session.fork();
+      executeVerbatim(followed, `${commands}; ${FINISH}`);
+      expect(timesCommitted(followed, amount), `${message}\nwhy\n${commands}`).toBeLessThan(2);
+    }
+  }
+
+  const script = [];
+  for (const written of [...lines, FINISH]) {
+    const n = session.commands + 1;
+    const line = written.replace('cancel', `cancel ${n}`);
+    script.push(line);
+    const message = script.join('\n');
+    executeVerbatim(session, line);
+    const isUnknown = session.state.results.get(n)?.outcome === 'unknown';
+    const explanation = isUnknown && line !== FINISH ? explain() : undefined;
+    if (explanation !== undefined) {
+      expectTrueSummary(explanation, message);
+      expectSafeRemedies(explanation, message);
+    } else {
+      // Anything but another timeout may have ended a wait.
+      for (const waiting of [...saidToWait].slice(-1)) expectTrueSummary(explain(waiting), message);
+    }
+    expect(
+      doomedAmounts.filter((amount) => timesCommitted(session, amount) > 0),
+      message,
+    ).toEqual([]);
+  }
+  return seen;
+}
+
+it.each(EXPLAINED_SERVERS)('`why` says truly what a timeout has left behind on $system', (server) => {
+  const { numRuns } = propertyRuns(240);
+  const seen = [];
+  fc.assert(
+    fc.property(anyContendedScene(server), (lines) => void seen.push(...expectTrueExplanations(lines))),
+    { numRuns, unbiased: true },
+  );
+
+  for (const feature of ['lostTransaction', 'stillWaiting', 'noLongerWaiting', 'repeatedAdd'])
+    expect(seen.filter((name) => name === feature).length / numRuns, feature).toBeGreaterThan(0.05);
+});
