@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { check } from '../../src/library/index.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
 
@@ -77,5 +77,40 @@ it('refuses rows that omit the sum of an addition, and accepts the export that i
     valid: true,
     operations: 3,
     types: ['rw-register'],
+  });
+});
+
+describe('rows on which 1.2.3 kept the `txn` after a nested `begin` had timed out', () => {
+  // The rows of `set x 0; begin; set x 1; partition you; begin; heal`, without the fields that `check` ignores.
+  const interrupted = [
+    { kind: 'set', key: 'x', value: '0' },
+    { kind: 'begin', txn: 3 },
+    { kind: 'set', key: 'x', value: '1', txn: 3 },
+    { kind: 'begin', outcome: 'unknown', txn: 3 },
+  ];
+  const set = (value) => ({ kind: 'set', key: 'x', value, process: 'you#2', txn: 3 });
+  const control = (kind) => ({ kind, process: 'you#2', txn: 3 });
+  const read = (value) => ({ kind: 'read', key: 'x', value, client: 'ben' });
+  const format = (row, i) =>
+    JSON.stringify({
+      n: i + 2,
+      command: row.kind,
+      at: i,
+      took: 0.5,
+      outcome: 'ok',
+      client: 'you',
+      call: 2 * i + 1,
+      return: 2 * i + 2,
+      ...row,
+    });
+
+  it.each([
+    ['a later write has committed by itself', [set('5'), read('5')], true],
+    ['a `rollback` does not undo that write', [set('5'), control('rollback'), read('5')], true],
+    ['a new transaction can commit', [set('5'), control('begin'), set('6'), control('commit'), read('6')], true],
+    ['a new transaction can roll back', [control('begin'), set('6'), control('rollback'), read('6')], false],
+    ['the interrupted transaction has not committed', [control('commit'), read('1')], false],
+  ])('%s', (_, later, isValid) => {
+    expect(verdicts([...interrupted, ...later].map(format).join('\n'))).toEqual(MODELS.map(() => isValid));
   });
 });
