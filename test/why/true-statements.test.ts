@@ -369,3 +369,33 @@ it('tells a CouchDB document that was deleted from one that was never replicated
   );
   expect(why('couchdb; set x 1; delete x @b')).toContain('replicate');
 });
+
+it('tells a deleted document from a missing one in a CouchDB cluster', () => {
+  expect(why('couchdb cluster=true; set x 1; delete x; delete x')).toContain('The document x was already deleted on a');
+  expect(why('couchdb cluster=true; delete x')).toContain('a has no x');
+});
+
+describe('a write is not said to have left out a node for its slowness', () => {
+  const scene = (faults) => `etcd net=wan; ${faults}; wait 30s; set x 1 @b`;
+
+  it.each([
+    ['delay a b 200ms', 'partition a'],
+    ['delay a b 200ms', 'crash a'],
+    ['slow a 200ms', 'pause a'],
+  ])('after `%s; %s`', (slowness, outage) => {
+    const text = why(scene(`${slowness}; ${outage}`));
+    expect(text).toContain(`Despite \`${outage}\``);
+    expect(text).not.toContain(slowness);
+  });
+
+  it('unless the node was only slow', () => {
+    expect(why('etcd; delay a c 200ms; set x 1')).toContain('The write did not wait for c: it had a slow link to a');
+  });
+});
+
+it('does not credit a read repair to the read of a concurrent write', () => {
+  const writes = 'set cart milk; settle; partition a; set cart eggs @a; set cart tea @b';
+  const text = why(`dynamo; ${writes}; heal; settle; read cart`);
+  expect(text).toContain('The writes were concurrent');
+  expect(text).not.toContain('read repair');
+});
