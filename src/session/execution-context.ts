@@ -139,7 +139,7 @@ export class ExecutionContext<Session> {
     if (!background) client.process = process;
     if (this.needsOutput) {
       sampleBeforeOperation(state, call);
-      state.calls.set(this.n, Object.assign({ config: state.world.config as object }, call));
+      state.calls.set(this.n, Object.assign({ config: state.world.config as object, sentTo: at }, call));
     }
     const implicitlyCommits = roleOf(state, call) === 'begins anew' ? client.txn : undefined;
     const txn = assignTransaction(state, client, call, this.n);

@@ -1,3 +1,4 @@
+import type { MachineId } from '../core/ids.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { didYouMean } from '../core/suggest.ts';
 import { clipInput } from '../core/text.ts';
@@ -34,8 +35,12 @@ export function findOptionSpec(system: System, name: string, verb: string): Opti
   return system.options.find((spec) => spec.on.includes(verb) && matchesName(spec));
 }
 
-/** An operation with the cluster's configuration at its start, which `config` may since have replaced. */
-export type RecordedCall = OperationCall & { readonly config: object };
+export interface RecordedCall extends OperationCall {
+  /** The cluster's configuration at the operation's start, which `config` may since have replaced. */
+  readonly config: object;
+  /** The node to which the client addressed it. The client library may have used another. */
+  readonly sentTo: MachineId;
+}
 
 /** True if the operation ran with these options, whether they were typed, configured, implied or the default. */
 export function ranWithOptions(system: System, call: RecordedCall | undefined, wanted: Options): boolean {
