@@ -20,8 +20,10 @@ export interface ExerciseView {
 
 export type ViewPart =
   | { readonly kind: 'text'; readonly markdown: string }
-  /** A response to the reader's answer. It is neutral if `correct` is undefined. */
-  /** `isSolution` marks the remark on a solution that the reader asked for, which takes the place of a verdict. */
+  /**
+   * A response to the reader's answer. It is neutral if `correct` is undefined. `isSolution` marks the remark on a
+   * solution that the reader asked for, which takes the place of a verdict.
+   */
   | { readonly kind: 'feedback'; readonly markdown: string; readonly correct?: boolean; readonly isSolution?: true }
   | { readonly kind: 'figure'; readonly block: Block }
   /** One list of numbered options. `label` names it for screen readers. */

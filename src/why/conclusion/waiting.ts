@@ -265,7 +265,6 @@ function describeServerWait(run: IndexedRun, { wait, obstacles }: UnmetWait, isN
   const election = findFailedElection(run, wait);
   if (election !== undefined) return describeFailedElection(run, election, causes);
 
-  // Every leader's period had ended before the wait began, and the only faults are slow links.
   const { periods } = run.context.facts.leadership;
   const hadNoLeader = periods.length > 0 && periods.every(({ endRow }) => endRow < (wait.rows[0] ?? 0));
   const isDelayed = obstacles.length > 0 && obstacles.every(({ fault }) => fault.kind === 'delay');

@@ -19,8 +19,8 @@ import { isRead, isUpdate, transactionOf } from '../transaction-history.ts';
 
 /**
  * Reports a G0 cycle or, under read committed, a G1c cycle; without one, returns a commit order.
- * Reads need not be repeatable at these levels, so every read adds a dependency, not only a
- * transaction's first of each key.
+ * Under read committed, reads need not be repeatable, so every read adds a dependency, not only a
+ * transaction's first of each key. Under read uncommitted, only writes add one.
  */
 export function* checkFlowCycles(
   analysis: TransactionAnalysis,
