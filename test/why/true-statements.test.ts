@@ -171,7 +171,7 @@ it.each([
 it('a statement waits for its lock until the server crashes', () => {
   const scene = 'postgresql a; ana: begin; ana: set n 5; add n 1 timeout=1s';
   expectFact(`${scene}; ana: commit; settle; read n; expect 6`);
-  expect(why(scene)).toContain('No node has the write yet.');
+  expect(why(scene)).toContain('No node has the write yet, but the statement is still waiting at a');
 
   expectFact(`${scene}; crash a; restart a; settle; read n; expect none`);
   expect(why(`${scene}; crash a; why 4 #`)).toContain('No node has the write.');
