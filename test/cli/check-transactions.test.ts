@@ -70,6 +70,34 @@ it('exports a transaction that the next begin commits', () => {
     expect(check(history)).toMatchObject({ valid: true, operations: 3 });
 });
 
+it.each([
+  ['begin &; begin', true],
+  ['begin &; commit', true],
+  ['begin &; rollback', true],
+  ['begin &; set y 1', true],
+  ['read y &; commit; wait; begin', true],
+  ['read y &; rollback; wait; begin', true],
+  ['read y &; rollback &; read x; wait; begin', true],
+  ['read y &; commit; wait; rollback', false],
+  ['crash a; read y &; rollback; wait; restart a; wait 1s; begin', false],
+])('ignores the statement that a busy MySQL connection refuses in `%s`', (steps, commits) => {
+  const script = `use mysql; set x 0; begin; set x 99; ${steps}; wait; ben: read x`;
+  const rows = workspace.run(['run', '--json', '-'], script).stdout;
+  expect(rows).toContain('Commands out of sync');
+  expect(rows).toMatch(new RegExp(`"client":"ben".*"value":"${commits ? 99 : 0}"`));
+  expect(verdicts(rows)).toEqual(MODELS.map(() => true));
+
+  const withOtherValue = rows.replace(/("client":"ben".*"value":)"\d+"/, `$1"${commits ? 0 : 99}"`);
+  expect(check(withOtherValue, { models: ['strict-serializable'] }).valid).toBe(false);
+});
+
+it('accepts an ambiguous failure after a `rollback` that was never sent', () => {
+  const script = 'use postgresql; begin; set x 1; read y &; rollback; wait; crash a; set y 1; begin; ben: read x';
+  const rows = workspace.run(['run', '--json', '-'], script).stdout;
+  expect(rows).toContain('another command is already in progress');
+  expect(verdicts(rows)).toEqual(MODELS.map(() => true));
+});
+
 it('refuses rows that omit the sum of an addition, and accepts the export that it suggests', () => {
   const script = 'use postgresql; add n 4; begin; add n 2; rollback; read n; history --json';
   expect(() => check(workspace.run(['run', '--json', '-'], script).stdout)).toThrow('history --json');
