@@ -59,7 +59,7 @@ const EXPERIMENTS = {
 const SIBLINGS_TASK = {
   chapter: 'two-truths',
   resumesAt: '> read cart',
-  ticks: ['✓ a client writes soup', '· a client writes wine'],
+  ticks: ['✓ a client writes soup', '· not met: a client writes wine'],
   solution: ['carl: set cart wine', 'read cart'],
 };
 const TWO_SITES_TASK = {
@@ -1049,7 +1049,9 @@ describe('the labelled tasks and passed questions of 0.9.0', () => {
       progress: readProgress('progress-e33b1e0a.json'),
     });
     await reader.waitUntilIdle();
-    expect(reader.screen).toMatch(/Why can a read be stale\?.*✓ a node is cut off\s+· your last read misses a write/s);
+    expect(reader.screen).toMatch(
+      /Why can a read be stale\?.*✓ a node is cut off\s+· not met: your last read misses a write/s,
+    );
     for (const [command, text] of [
       ['hint', 'The fault must come before the write.'],
       ['open', 'A node that is cut off misses later writes.'],
