@@ -38,7 +38,8 @@ function findNearMissFlaws(exercise: CommandExercise, near: NearMiss, open: Sess
   if (verdict.solved) return ['reaches the goal if its commands are typed one at a time: tighten the goal'];
 
   const flaws: string[] = [];
-  if (run.state.feedback !== near.feedback)
+  // A note on capitals may come before the author's feedback.
+  if (run.state.feedback?.endsWith(near.feedback) !== true)
     flaws.push(
       'does not show its feedback if its commands are typed one at a time: add a command that is no plain read',
     );
