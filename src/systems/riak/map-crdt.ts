@@ -65,18 +65,17 @@ function fieldNameOf(path: string): string {
 }
 
 /**
- * The update that `server` applies to its `map`. A null value removes the field. `context` is from the client's fetch.
+ * The update that `server` applies to its `map`. A null value removes the field. The update replaces the items in
+ * `seen`: those that the client fetched, if it `needsCausalContext`, or else all that the server has.
  */
 export function buildFieldUpdate(
   map: DottedCrdt,
   server: number,
   field: string,
   value: string | null,
-  context: VersionVector,
+  seen: VersionVector = map.clock,
 ): CrdtUpdate {
   const prefix = fieldPrefix(field);
-  // An update replaces the items that it has seen: those that the client fetched, or else all that the server has.
-  const seen = needsCausalContext(field, value) ? context : map.clock;
   if (value === null) return { removes: (path) => path.startsWith(prefix), seen };
 
   const { adds } = buildStandaloneUpdate(map, server, field, value, seen);
