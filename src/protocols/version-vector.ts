@@ -36,17 +36,19 @@ export type Dot = VectorEntry;
 const EPOCH_STRIDE = 1024;
 
 /**
- * An actor is a node in one epoch, and has its own vector entry. A Riak node starts a new epoch for a key when it has
- * lost its last update of it. In epoch 0, the actor's id is the node's.
+ * An actor is a node in one epoch, and has its own vector entry. A node starts a new epoch for a key when it has lost
+ * its last update of it. The epoch's number is that update's count. In epoch 0, the actor's id is the node's.
  */
 export const actorId = (node: MachineId, epoch: number): MachineId => node + epoch * EPOCH_STRIDE;
 
 export const nodeOfActor = (actor: MachineId): MachineId => actor % EPOCH_STRIDE;
 
+const epochOfActor = (actor: MachineId): number => Math.floor(actor / EPOCH_STRIDE);
+
 /** Formats an actor as `a`, or as `a.2` in epoch 2, with a placeholder for the node's name. */
 export function formatActor(actor: MachineId): string {
   const node = nodeReference(nodeOfActor(actor));
-  return actor < EPOCH_STRIDE ? node : `${node}.${Math.floor(actor / EPOCH_STRIDE)}`;
+  return actor < EPOCH_STRIDE ? node : `${node}.${epochOfActor(actor)}`;
 }
 
 export function vectorCountOf(vector: VersionVector, server: MachineId): number {
@@ -93,13 +95,17 @@ export function advanceVector(vector: VersionVector, dot: Dot): VersionVector {
   return entries;
 }
 
-/** Drops the oldest entries beyond `maxEntries`. This can later cause false conflicts. */
-function truncateVector(vector: VersionVector, maxEntries: number): VersionVector {
-  if (vector.length <= maxEntries) return vector;
+/**
+ * Drops the oldest entries until at most `maxNodes` nodes have any. This can later cause false conflicts. A node's
+ * epochs count as one, or else a few handoffs would cause such conflicts in a small cluster.
+ */
+function truncateVector(vector: VersionVector, maxNodes: number): VersionVector {
+  if (vector.length <= maxNodes || new Set(vector.map(({ server }) => nodeOfActor(server))).size <= maxNodes)
+    return vector;
   const [oldest] = [...vector].sort((a, b) => a.atUs - b.atUs || a.server - b.server);
   return truncateVector(
     vector.filter((entry) => entry !== oldest),
-    maxEntries,
+    maxNodes,
   );
 }
 
@@ -115,7 +121,8 @@ export function formatVersionVector(vector: VersionVector): string {
  * a writer that had seen only the first.
  */
 export function formatDottedVector<T>(version: VersionedValue<T>): string {
-  const hasGap = version.before !== version.dot.count - 1;
+  // The counts of an epoch begin after its number.
+  const hasGap = Math.max(version.before, epochOfActor(version.dot.server)) !== version.dot.count - 1;
   return formatEntries(version.vector, hasGap ? version : undefined);
 }
 
@@ -208,17 +215,17 @@ export class Siblings<T> implements Copyable {
   }
 }
 
-/** Creates the version for a write with the given causal context. Its vector keeps at most `maxEntries` entries. */
+/** Creates the version for a write with the given causal context. Its vector names at most `maxNodes` nodes. */
 export function createVersion<T>(
   value: T,
   context: VersionVector,
   dot: Dot,
   by: OpId,
-  maxEntries: number,
+  maxNodes: number,
 ): VersionedValue<T> {
   return {
     value,
-    vector: truncateVector(advanceVector(context, dot), maxEntries),
+    vector: truncateVector(advanceVector(context, dot), maxNodes),
     dot,
     before: vectorCountOf(context, dot.server),
     by,

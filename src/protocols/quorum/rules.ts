@@ -2,6 +2,10 @@ import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 const READ_REPAIR_SUMMARY = 'the responses to {preceding}{read:command} triggered a read repair of {peer:each}';
 
+/** The fact `flushing` of a read that met its quorum before the coordinator's own replica had answered. */
+export const COORDINATOR_FLUSHING =
+  '. The coordinator was still flushing a write of that key to its disk, so its own replica had not answered';
+
 export const VECTOR_CLOCK_ORDER = 'vector clocks order writes by what their clients had read, not by the time of day';
 export const CART_UPDATES =
   'to change a cart, a client silently reads it, and writes it back whole, so it keeps the items that it found';
@@ -46,19 +50,19 @@ export const quorumRules = defineRules({
   },
   readQuorumReached: {
     template: '{have:nodes} responded ({need} required)',
-    summary: 'the read needed a quorum of {need}, and returned the latest versions known to {have:nodes}',
-    staleSummary: '{have:nodes} answered, meeting the read quorum of {need}',
+    summary: 'the read needed a quorum of {need}, and returned the latest versions known to {have:nodes}{flushing}',
+    staleSummary: '{have:nodes} answered, meeting the read quorum of {need}{flushing}',
     effect: 'answered',
-    caption: '{have:nodes} answered, meeting the read quorum of {need}',
+    caption: '{have:nodes} answered, meeting the read quorum of {need}{flushing}',
   },
   sloppyRead: {
     template: '{have:nodes} responded ({need} required), with fallbacks for {replaced:nodes}',
     summary:
-      'the read met its quorum of {need} with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+      'the read met its quorum of {need} with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum){flushing}',
     effect: 'answered',
     weakensAcknowledgement: true,
     caption:
-      '{have:nodes} had answered, meeting the read quorum of {need}, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+      '{have:nodes} had answered, meeting the read quorum of {need}, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum){flushing}',
   },
   emptyFallback: {
     template: '{fallbacks:nodes} had no version of {key}',
@@ -68,9 +72,9 @@ export const quorumRules = defineRules({
   },
   keyNotFound: {
     template: '{have:nodes} responded ({need} required): {key} was not found',
-    summary: 'the read needed a quorum of {need}, and did not find {key} on {have:nodes}',
+    summary: 'the read needed a quorum of {need}, and did not find {key} on {have:nodes}{flushing}',
     effect: 'answered',
-    caption: '{have:nodes} did not have {key}, and the read quorum of {need} needed no other answer',
+    caption: '{have:nodes} did not have {key}, and the read quorum of {need} needed no other answer{flushing}',
   },
   refused: {
     template: '{node:node} rejected the request immediately: {why}',

@@ -17,7 +17,7 @@ import type { System } from '../system.ts';
 import { dynamoClient } from './client.ts';
 import { alternatives, operations } from './operations.ts';
 import { configure, type DynamoConfig, options } from './options.ts';
-import { type DynamoPut, type DynamoSiblings, liveVersions, MAX_VECTOR_ENTRIES, probeCopy, server } from './store.ts';
+import { type DynamoPut, type DynamoSiblings, liveVersions, MAX_VECTOR_NODES, probeCopy, server } from './store.ts';
 
 /** Amazon's Dynamo, as described in the 2007 paper. */
 export const dynamo: System = {
@@ -37,6 +37,10 @@ export const dynamo: System = {
       'unlike in the paper, each version also records which write created it (a dotted version vector). A ' +
       'three-part entry shows a gap: `(a,1,3)` is the third write through a, by a client that had seen only the ' +
       'first. It does not replace `(a,2)`.',
+    'A fallback node forgets a key when it hands it off. If it then wrote `(d,2)`, that would seem to replace ' +
+      '`(d,1)`, which its client may not have seen. So it starts a new entry (an actor epoch, as in Riak): ' +
+      '`(d.1,3)` is the third write through d, in the epoch that began after its first. The paper has no epochs, ' +
+      'so all the entries of one node count as one towards the limit of ten.',
     'The paper gives no timeouts. Here a node is marked down after 300 ms without a response, a coordinator ' +
       'times out after 2 s, and a client after 5 s. Keys are hashed with MD5. Each node has one position on the ' +
       'ring, evenly spaced from the hash of `x`, so the first three nodes store `x`. Writes are flushed to disk ' +
@@ -47,7 +51,7 @@ export const dynamo: System = {
   // In a larger cluster, clocks decide which entry a full vector drops.
   writeOrder: (_config, size) => ({
     collection: CART_UPDATES,
-    insteadOfClocks: size > MAX_VECTOR_ENTRIES ? undefined : VECTOR_CLOCK_ORDER,
+    insteadOfClocks: size > MAX_VECTOR_NODES ? undefined : VECTOR_CLOCK_ORDER,
   }),
   rejoinDelayUs: 5000,
   options,

@@ -32,7 +32,7 @@ export interface DynamoPut {
  * Version vectors are truncated: "when the number of (node, counter) pairs reaches a threshold (say
  * 10), the oldest pair is removed" (Dynamo paper, section 4.4).
  */
-export const MAX_VECTOR_ENTRIES = 10;
+export const MAX_VECTOR_NODES = 10;
 
 export type DynamoSiblings = Siblings<StoredValue>;
 
@@ -57,9 +57,9 @@ const dialect: QuorumDialect<DynamoSiblings, DynamoPut, DynamoConfig> = {
     empty: new Siblings<StoredValue>(),
     merge: (a, b) => a.merge(b),
     write: (stored, { value, context }, dot, by) =>
-      stored.merge(new Siblings([createVersion(value, context, dot, by, MAX_VECTOR_ENTRIES)])),
+      stored.merge(new Siblings([createVersion(value, context, dot, by, MAX_VECTOR_NODES)])),
     // The version that `write` creates, which `statusOf` later looks for.
-    track: (_stored, { value, context }, dot, by) => createVersion(value, context, dot, by, MAX_VECTOR_ENTRIES),
+    track: (_stored, { value, context }, dot, by) => createVersion(value, context, dot, by, MAX_VECTOR_NODES),
     vectorOf: ({ context }) => context,
     serialize: ({ versions }) => versions.map(versionIdOf).join(' '),
   },
