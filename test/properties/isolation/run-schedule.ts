@@ -54,7 +54,7 @@ export interface Run {
 }
 
 /** Enough for a statement's round trip, but not for a flush. */
-const ROUND_TRIP = '120us';
+export const ROUND_TRIP = '120us';
 /** Enough for a flush, but not for an acknowledgement from a distant replica. */
 const FLUSH = '1ms';
 /** Enough for a commit on any server. */
@@ -68,14 +68,15 @@ interface Client {
   readonly commands: number[];
 }
 
-const isError = ({ outcome, compared }: ResultRecord): boolean => outcome !== 'ok' && compared !== true;
+export const isError = ({ outcome, compared }: ResultRecord): boolean => outcome !== 'ok' && compared !== true;
 const toRowValue = ({ value }: ResultRecord): RowValue =>
   value === undefined || value === null ? null : Number(value);
 
-function formatStatement(statement: Statement): string {
+/** `keySuffix` keeps apart the rows of schedules that run on the same server. */
+export function formatStatement(statement: Statement, keySuffix = ''): string {
   const expected = 'expected' in statement ? [statement.expected ?? 'none'] : [];
   const value = 'value' in statement ? [statement.value] : [];
-  return [statement.verb, statement.key, ...expected, ...value].join(' ');
+  return [statement.verb, statement.key + keySuffix, ...expected, ...value].join(' ');
 }
 
 /** Throws if the clients are left waiting for each other. */
@@ -137,7 +138,7 @@ export function runSchedule(schedule: Schedule, { system, options, waitsForRepli
 const intervalOf = ({ atUs, tookUs }: ResultRecord): Interval => ({ start: atUs, end: atUs + tookUs });
 
 /** `results` has one entry for each turn that the client took. */
-function summarize(transaction: Transaction, results: readonly ResultRecord[]): ObservedTransaction {
+export function summarize(transaction: Transaction, results: readonly ResultRecord[]): ObservedTransaction {
   const statements = transaction.statements.flatMap((statement, i): ObservedStatement[] => {
     const result = results.at(i);
     if (result === undefined || isError(result)) return [];
@@ -148,6 +149,11 @@ function summarize(transaction: Transaction, results: readonly ResultRecord[]): 
 
   const last = results[results.length - 1];
   const error = isError(last) ? (last.error ?? last.outcome) : undefined;
-  const committed = error === undefined && transaction.ending !== 'rollback';
+  const hasEnded = transaction.ending === 'autocommit' || results.length > transaction.statements.length;
+  const committed = hasEnded && error === undefined && transaction.ending !== 'rollback';
   return { statements, committed, error, start: results[0].atUs, last: intervalOf(last) };
+}
+
+export function overlaps(a: ObservedTransaction, b: ObservedTransaction): boolean {
+  return a !== b && a.start <= b.last.end && b.start <= a.last.end;
 }
