@@ -135,7 +135,7 @@ function holdBack(world: Kernel, event: SimEvent): void {
   else addToBacklog(world, event);
 }
 
-function traceLoss(world: Kernel, { to, from, cause, op }: SimEvent, loss: MessageLoss): void {
+export function traceLoss(world: Kernel, { to, from, cause, op }: SimEvent, loss: MessageLoss): void {
   world.trace?.add(TRACE_LOST, world.nowUs, to.self, from.self, cause, op, 0, loss);
 }
 
