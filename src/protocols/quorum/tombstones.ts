@@ -1,5 +1,6 @@
 import { isPrimary, primaryReplicasOf } from './preference-list.ts';
 import { quorumRules as rule } from './rules.ts';
+import { reapTombstone } from './storage.ts';
 import {
   type CoordinatedRequest,
   type QuorumDialect,
@@ -64,23 +65,18 @@ export function onReapTimer<K, W, C>(
   const stored = state.data.get(key);
   if (stored === undefined || store.serialize(stored) !== store.serialize(copy)) return;
 
-  // The counter with which this node numbers its writes (dots) outlives the key, so that no dot is used twice. It is
-  // set even if it is 0, for `wasReaped`.
-  const count = state.dotCounters.get(key) ?? 0;
-  state.dotCounters.set(key, count);
-  state.data.delete(key);
-  env.disk.write({ kind: 'reaped', key, count });
+  reapTombstone(env, state, key);
   effects.because?.(rule.purged, { node: env.self, key });
 }
 
-/** On a primary, only the removal of a tombstone leaves a dot counter without data. */
+/** True if this node has removed the key's tombstone, and has stored nothing since. */
 export function wasReaped<K>(state: QuorumState<K>, key: string): boolean {
-  return state.data.get(key) === undefined && state.dotCounters.get(key) !== undefined;
+  return state.reapedKeys.has(key) && !state.data.has(key);
 }
 
 /**
- * Schedules anti-entropy before storing a key whose tombstone was removed. The value may be a
- * delayed write that the other replicas have already deleted.
+ * Schedules anti-entropy before storing a key whose tombstone was once removed. The value may be a
+ * delayed write or read repair that the other replicas have already deleted.
  */
 export function scheduleSyncIfReaped<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
@@ -88,8 +84,7 @@ export function scheduleSyncIfReaped<K, W, C>(
   state: QuorumState<K>,
   key: string,
 ): void {
-  if (!wasReaped(state, key)) return;
-  const primaries = primaryReplicasOf(dialect.settings(env.config), key);
-  if (!primaries.includes(env.self)) return;
-  for (const peer of primaries) if (peer !== env.self) state.peersToSync.add(peer);
+  if (!state.reapedKeys.has(key)) return;
+  for (const peer of primaryReplicasOf(dialect.settings(env.config), key))
+    if (peer !== env.self) state.peersToSync.add(peer);
 }
