@@ -36,6 +36,8 @@ const EMPTY_CRDT = new DottedCrdt();
  */
 export const server: Process<InstanceState, ReplicatedUpdate, ActiveActiveMessage, object> = {
   boot(env, effects) {
+    // A crash may have interrupted a flush, and only durable writes may be replicated.
+    env.disk.syncAll();
     const instance = recoverState(env.self, env.disk.records);
     for (const peer of env.peers) if (peer !== env.self) followPeer(env, instance, effects, SERVER, peer);
     return instance;
