@@ -1,4 +1,4 @@
-import { isPrimary, primaryReplicasOf } from './preference-list.ts';
+import { isPrimary } from './preference-list.ts';
 import { quorumRules as rule } from './rules.ts';
 import { reapTombstone } from './storage.ts';
 import {
@@ -72,19 +72,4 @@ export function onReapTimer<K, W, C>(
 /** True if this node has removed the key's tombstone, and has stored nothing since. */
 export function wasReaped<K>(state: QuorumState<K>, key: string): boolean {
   return state.reapedKeys.has(key) && !state.data.has(key);
-}
-
-/**
- * Schedules anti-entropy before storing a key whose tombstone was once removed. The value may be a
- * delayed write or read repair that the other replicas have already deleted.
- */
-export function scheduleSyncIfReaped<K, W, C>(
-  dialect: QuorumDialect<K, W, C>,
-  env: QuorumEnv<K, C>,
-  state: QuorumState<K>,
-  key: string,
-): void {
-  if (!state.reapedKeys.has(key)) return;
-  for (const peer of primaryReplicasOf(dialect.settings(env.config), key))
-    if (peer !== env.self) state.peersToSync.add(peer);
 }
