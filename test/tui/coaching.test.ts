@@ -125,6 +125,19 @@ describe('suggested commands', () => {
     }
   });
 
+  it.each([
+    ['one-seat/keep-writing', ['heal']],
+    ['fine-print/stale-on-purpose', ['heal', 'partition']],
+    ['kubernetes/one-printer', ['heal', 'crash', 'powerloss']],
+    ['kubernetes/two-pods-one-name', ['drain', 'scale']],
+    ['levels/split-brain', ['set']],
+  ])('leave out what the question of %s forbids: %j', async (name, forbidden) => {
+    const reader = await openExercise(name);
+    const patterns = exerciseSuggestions(reader.state.reading) ?? expect.unreachable();
+    const verbs = [...patterns].map((text) => text.replace(/^help /, '').split(' ')[0]);
+    expect(verbs.filter((verb) => forbidden.includes(verb))).toEqual([]);
+  });
+
   it('come from the current scene and its current cluster', async () => {
     const runs = [
       codeFence('cap', 'use etcd; crash c'),
