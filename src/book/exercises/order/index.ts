@@ -50,7 +50,7 @@ function viewOrder(
     return [itemResult === undefined ? '  ' : statusMark(itemResult.held), item.text, ...when];
   });
   return [
-    { kind: 'choices', label: 'Items to put in order', options },
+    { kind: 'choices', label: 'Items to put in order', options, isOrdering: true },
     { kind: 'checklist', title: 'Your order:', lines },
     ...verdict,
   ];

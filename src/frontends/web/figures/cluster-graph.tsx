@@ -41,6 +41,8 @@ interface ClusterGraphProps {
   readonly picture: ClusterPicture;
   /** The cluster on which commands would run. The player may be showing an earlier state of it. */
   readonly target: StageModel | undefined;
+  /** True if there is no `target` because a question must be answered first. */
+  readonly isLocked: boolean;
   /** The reads and writes that a node's menu offers. */
   readonly requests: Requests | undefined;
   /** The values written to each key, whose order decides their tints. */
@@ -57,7 +59,14 @@ const messageWidth = (label: string): number =>
   Math.min(MAX_LABEL_WIDTH, measureText(label, 10.5, 500, 'mono') + LABEL_MARGINS);
 
 /** Nodes, links and messages, laid out for the room that the diagram has. */
-export function ClusterGraph({ picture, target, requests, written, onCommand }: ClusterGraphProps): ReactElement {
+export function ClusterGraph({
+  picture,
+  target,
+  isLocked,
+  requests,
+  written,
+  onCommand,
+}: ClusterGraphProps): ReactElement {
   const { model, before, clients, messages, progress } = picture;
   const [frame, size] = useSize();
   const isPlaying = before !== undefined;
@@ -129,6 +138,8 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
     'data-near': link.ends.some((name) => name === active?.id),
   });
 
+  const usage = target && `Select a node for its menu${links.length > 0 ? ', or a link to cut it' : ''}.`;
+  const instruction = isLocked ? 'Answer first to use the diagram.' : usage;
   return (
     <>
       <div
@@ -212,8 +223,8 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
         />
       )}
       <ClusterLegend>
-        {active === undefined ? (
-          target && !isPlaying && `Select a node for its menu${links.length > 0 ? ', or a link to cut it' : ''}.`
+        {active === undefined || isLocked ? (
+          !isPlaying && instruction
         ) : (
           <>
             <code>{active.label}</code> {active.description}
