@@ -110,9 +110,11 @@ describe('on a touch screen', () => {
     expect(await stored(page)).not.toMatch(ANY_RESULT);
   });
 
-  test('a selection is cancelled by Esc, and leaves no mark after a reload', async () => {
+  test('a selection outlasts a tap on the text, is cancelled by Esc, and leaves no mark after a reload', async () => {
     const page = await openAt('guess', SMALL_PHONE);
     await button(page, 'it answers').tap();
+    await page.locator('.prediction-question').tap();
+    expect(await button(page, 'Confirm').count()).toBe(1);
     await page.keyboard.press('Escape');
     await button(page, 'Confirm').waitFor({ state: 'detached' });
 

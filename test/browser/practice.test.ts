@@ -8,6 +8,7 @@ test('a round starts from the header, leads to the teaching section and back, an
   const button = (name: string | RegExp) => main.getByRole('button', { name });
   await page.getByRole('banner').getByRole('button', { name: 'Practice' }).click();
   await main.getByText('1 of 10').waitFor();
+  await main.getByText('Answer first to use the diagram.').waitFor();
   await button('Show the answer').click();
   await button(/^Read \d/).waitFor();
   const title = await main.getByRole('heading', { level: 1 }).innerText();

@@ -30,10 +30,8 @@ export function commandButtonsFor(state: BookState): readonly string[] {
       : [...requestButtons(snapshot), ...viewsOf(snapshot), 'undo', ...faultsFor(snapshot)];
 
   // An open question may hide the cluster, for the reader to probe, or allow no sandbox until it is answered.
-  const { hidesCluster, refusesSandbox } = disclosureOf(state);
-  if (hidesCluster) return commandsToTry(reading);
-  const isExercise = activeCommandExercise(state) !== undefined;
-  if (!isExercise && refusesSandbox) return [];
+  if (disclosureOf(state).hidesCluster) return commandsToTry(reading);
+  if (refusesCommands(state)) return [];
   if (snapshot === undefined) return WITHOUT_CLUSTER;
 
   const corrections = panel.log.length > 0 ? ['undo', 'reset'] : [];
@@ -46,12 +44,17 @@ export function commandButtonsFor(state: BookState): readonly string[] {
 
   // After the reader has typed `use`, the examples' commands may not apply, so a write and a read replace them.
   const hasOwnCluster = panel.log.some(({ command = '' }) => /(^|;)\s*use\b/i.test(command));
+  const isExercise = activeCommandExercise(state) !== undefined;
   const others = isExercise
     ? commandsToTry(reading).filter((command) => !['why', 'undo', 'reset'].includes(command))
     : [...(hasOwnCluster ? [] : exampleCommands(reading)), ...faultsFor(snapshot)];
   const requests = hasOwnCluster && !isExercise ? requestButtons(snapshot) : [];
   return [...new Set([...requests, ...viewsOf(snapshot), ...corrections, ...others])];
 }
+
+/** True while the cluster on screen takes no commands, because a practice question must be answered first. */
+export const refusesCommands = (state: BookState): boolean =>
+  state.link === undefined && activeCommandExercise(state) === undefined && disclosureOf(state).refusesSandbox;
 
 /**
  * Extends a clicked command so that it is played: an operation at once, and a fault after its
