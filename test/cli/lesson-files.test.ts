@@ -161,3 +161,15 @@ it('keeps the name order of lessons, but warns if their numbers suggest another'
   const [listing = []] = commands('padded', write('padded', ['01', '02', '10']));
   expect(workspace.run(listing).stderr).toBe('');
 });
+
+it('gives one error for an exported page in place of a lesson or a script', () => {
+  workspace.writeFile('source.cap', 'set x 1\n');
+  workspace.run(['export', 'source.cap', '-o', 'page.html']);
+  const error = /^\S*\s?page\.html\S* this is an exported web page\n/;
+  for (const command of [['run'], ['present'], ['export', '-o', 'out.md']])
+    expect(workspace.run([...command, 'page.html'])).toMatchObject({ code: 2, stderr: expect.stringMatching(error) });
+
+  const { code, stdout } = workspace.run(['author', 'check', 'page.html']);
+  expect(stdout).toMatch(error);
+  expect([code, stdout.trimEnd().split('\n').at(-1)]).toEqual([1, 'page.html: 1 to fix']);
+});
