@@ -47,6 +47,27 @@ items:
   - { text: the write is acknowledged, when: expect op 2 ok }
   - { text: c stores it, when: expect order@c = ana }
 ~~~
+
+## Diagnosis
+
+${'A paragraph that makes the page scroll.\n\n'.repeat(8)}
+~~~exercise
+kind: diagnose
+slug: lag
+title: Lag
+setup: use postgres a b synchronous_standby_names=b timeout=1m
+question: Why are writes slow?
+faults:
+  - { text: the link is slow, commands: delay a b 5s, explanation: The WAL arrives late. }
+  - { text: the disk of b is slow, commands: slow disk b 5s, actual: true, explanation: b flushes late. }
+  - { text: replay is paused, commands: pg_wal_replay_pause b, explanation: b does not replay. }
+  - { text: the disk of a is slow, commands: slow disk a 5s, explanation: a flushes late. }
+probes: |
+  set x 0 synchronous_commit=local
+  wait 30s
+  set x 1 synchronous_commit=remote_write
+  set x 2 synchronous_commit=on
+~~~
 `;
 
 const SMALL_PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true };
@@ -108,6 +129,28 @@ describe('on a touch screen', () => {
     await pressSpot(page, 'finger', x + across * width, y + height / 2, [500, 900, 3000, 450, 700]);
     expect(await button(page, 'Show the answer (no score)').isVisible()).toBe(true);
     expect(await stored(page)).not.toMatch(ANY_RESULT);
+  });
+
+  test.each([10, 100])('with the choices %d px above an open panel, the selection stays in view', async (gap) => {
+    const page = await openAt('diagnosis', SMALL_PHONE);
+    await button(page, 'Continue to the exercise').press('Enter');
+    await button(page, 'Go to the prompt').press('Enter');
+    const prompt = page.getByRole('textbox', { name: 'Command', exact: true });
+    await prompt.fill('set x 1');
+    await prompt.press('Enter');
+    await page.locator('.log-entry').waitFor();
+    const choices = page.locator('.choice:enabled');
+    const panel = await page.locator('.cluster-panel').boundingBox();
+    await choices
+      .last()
+      .evaluate((last, bottom) => window.scrollBy(0, last.getBoundingClientRect().bottom - bottom), panel.y - gap);
+
+    const { x, y, height } = await choices.first().boundingBox();
+    await pressSpot(page, 'finger', x + 20, y + height / 2, [1000]);
+    const confirm = await button(page, 'Confirm').boundingBox();
+    const header = await page.getByRole('banner').boundingBox();
+    expect(confirm.y + confirm.height).toBeLessThan(panel.y);
+    expect((await choices.first().boundingBox()).y).toBeGreaterThan(header.y + header.height);
   });
 
   test('a selection outlasts a tap on the text, is cancelled by Esc, and leaves no mark after a reload', async () => {
