@@ -27,7 +27,7 @@ export const dynamo: System = {
       'product, which has a different design. Each key has N replicas on a ring; a read waits for R of them and ' +
       'a write for W. Requests go to the first N healthy nodes (sloppy quorum), and a fallback node later passes ' +
       'its writes to the intended replica (hinted handoff). Version vectors track causality and drop their ' +
-      'oldest entry when they exceed ten. Read repair and Merkle tree comparisons between neighbours update ' +
+      'oldest entry when they name over ten nodes. Read repair and Merkle tree comparisons between neighbours update ' +
       'stale replicas.',
     'A read returns all concurrent versions (siblings). `append` and `remove` work on shopping carts: the ' +
       'client reads the siblings, takes the union of their items, changes it and writes it back. `merge=none` ' +
