@@ -45,7 +45,7 @@ export function stepRaft(env: RaftEnv, raft: RaftState, effects: RaftEffects, fr
       propose(env, raft, effects, m.proposal);
       return;
     case 'read-index':
-      requestReadIndex(env, raft, effects, from, m.id, m.ops);
+      requestReadIndex(env, raft, effects, m.requester, m.id, m.ops);
       return;
     case 'flushed':
       if (raft.role === 'leader' && raft.term === m.term) onAppendAccepted(env, raft, effects, env.self, m.index);

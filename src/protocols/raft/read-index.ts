@@ -31,7 +31,8 @@ export function requestReadIndex(
   }
   // A follower forwards the request. Without a known leader it is dropped, and the requester
   // retries.
-  if (raft.role === 'follower' && raft.lead !== NO_MACHINE) effects.send(raft.lead, { kind: 'read-index', id, ops });
+  if (raft.role === 'follower' && raft.lead !== NO_MACHINE)
+    effects.send(raft.lead, { kind: 'read-index', requester: from, id, ops });
 }
 
 /** A new leader's commit index may be stale until it commits an entry of its own term. */

@@ -100,8 +100,11 @@ export type RaftMessage =
   | { readonly kind: 'install'; readonly term: number; readonly snapshot: RaftSnapshot }
   /** A proposal forwarded to the leader. It has no term, so any leader accepts it. */
   | { readonly kind: 'propose'; readonly proposal: RaftProposal }
-  /** The requester chooses `id`, and `read-at` returns it. `ops` are the client reads that wait for the answer. */
-  | { readonly kind: 'read-index'; readonly id: number; readonly ops: readonly OpId[] }
+  /**
+   * The requester chooses `id`, and `read-at` returns it. An id is unique only at its requester, which is not the sender
+   * if a former leader has forwarded the request. `ops` are the client reads that wait for the answer.
+   */
+  | { readonly kind: 'read-index'; readonly requester: MachineId; readonly id: number; readonly ops: readonly OpId[] }
   | { readonly kind: 'read-at'; readonly term: number; readonly id: number; readonly index: number }
   /** Sent by the leader to itself when its log is durable up to `index`. */
   | { readonly kind: 'flushed'; readonly term: number; readonly index: number };
