@@ -91,7 +91,8 @@ function leaveRole(zk: ZkState, effects: ZkEffects): void {
   effects.serving(NO_OP);
   if (zk.following !== undefined && zk.following.call !== NO_OP) effects.close(zk.following.call);
   for (const call of zk.leading?.learners.keys() ?? []) effects.close(call);
-  effects.cancel(zkTimers.reconnect, 0);
+  // A leader's effects may be waiting for a flush, so its cancellation could hit a timer that it sets later as a follower.
+  if (zk.following !== undefined) effects.cancel(zkTimers.reconnect, 0);
 
   zk.state = 'looking';
   zk.serving = false;
@@ -187,7 +188,8 @@ function onVote(env: ZkEnv, zk: ZkState, effects: ZkEffects, from: MachineId, re
 }
 
 /**
- * Joins an existing ensemble once a quorum, including the leader itself, reports the same leader.
+ * Joins an existing ensemble once a quorum, including the leader itself, reports the same leader. If that leader won the
+ * current round, votes count as reports. Otherwise it could wait in vain for a server whose vote helped to elect it.
  */
 function findEstablishedLeader(
   env: ZkEnv,
@@ -200,13 +202,28 @@ function findEstablishedLeader(
   election.outOfElection[from] = received;
   const { leader } = received.vote;
   const agreeing = env.peers.filter((peer) => election.outOfElection[peer]?.vote.leader === leader);
+  const isEstablished = agreeing.length >= majoritySize(env.size);
   const isConfirmedByLeader = election.outOfElection[leader]?.state === 'leading';
-  if (agreeing.length < majoritySize(env.size) || !isConfirmedByLeader) return undefined;
+  if (!isConfirmedByLeader || !(isEstablished || hasWonRound(env, zk, leader))) return undefined;
 
-  effects.because?.(zkRules.leaderFound, { node: env.self, leader });
-  election.round = received.round;
+  effects.because?.(isEstablished ? zkRules.leaderFound : zkRules.winnerFollowed, { node: env.self, leader });
+  if (isEstablished) election.round = received.round;
   cancelElectionTimers(effects);
   return leader;
+}
+
+/** True if a quorum has chosen the leader in this round, whether or not those servers are still looking. */
+function hasWonRound(env: ZkEnv, zk: ZkState, leader: MachineId): boolean {
+  // A server that already has a quorum of votes sits out its final wait.
+  if (supporters(env, zk).length >= majoritySize(env.size)) return false;
+
+  const { election } = zk;
+  const voters = env.peers.filter((peer) => {
+    const report = election.outOfElection[peer];
+    const vote = report?.round === election.round ? report.vote : election.votes[peer];
+    return vote?.leader === leader;
+  });
+  return election.outOfElection[leader]?.round === election.round && voters.length >= majoritySize(env.size);
 }
 
 /** The servers, including this one, whose latest vote in this round is the same as this server's. */
