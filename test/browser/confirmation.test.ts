@@ -1,7 +1,7 @@
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
 import { seriousFindings } from './accessibility.ts';
-import { exportChapter, openPage, waitUntilReady } from './harness.ts';
+import { DESIGN_SCENE, exportChapter, openPage, waitUntilReady } from './harness.ts';
 
 // A tap selects an answer, or a button that gives up, and only Confirm acts on it.
 
@@ -20,19 +20,7 @@ use etcd; partition c
 read x@c
 ~~~
 
-## Design
-
-~~~exercise
-kind: design
-slug: levels
-title: Levels
-question: Keep reads fresh.
-choose: { write: [one, all], read: [one, quorum] }
-incidents:
-  - text: reads stay fresh
-    run: use cassandra; set x 1; settle; cut a c; set x 2 level=$write; read x@c level=$read
-    goal: expect fresh
-~~~
+${DESIGN_SCENE}
 
 ## Order
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exportChapter, openPage, waitUntilReady } from './harness.ts';
+import { DESIGN_SCENE, exportChapter, openPage, waitUntilReady } from './harness.ts';
 
 const LESSON = `# Feedback
 
@@ -25,19 +25,7 @@ near:
     feedback: The standby had received the write before the primary crashed, so nothing was lost. Keep it from b.
 ~~~
 
-## Design
-
-~~~exercise
-kind: design
-slug: levels
-title: Levels
-question: Keep reads fresh.
-choose: { write: [one, all], read: [one, quorum] }
-incidents:
-  - text: reads stay fresh
-    run: use cassandra; set x 1; settle; cut a c; set x 2 level=$write; read x@c level=$read
-    goal: expect fresh
-~~~
+${DESIGN_SCENE}
 `;
 
 test('feedback does not cover the result that it is about', async () => {

@@ -15,6 +15,21 @@ export const LAPTOP = { width: 1366, height: 650 };
 export const DESKTOP = { width: 1440, height: 900 };
 export const WITH_SIDEBAR = { width: 1680, height: 950 };
 
+/** A scene with a design exercise, for a test's own lesson. */
+export const DESIGN_SCENE = `## Design
+
+~~~exercise
+kind: design
+slug: levels
+title: Levels
+question: Keep reads fresh.
+choose: { write: [one, all], read: [one, quorum] }
+incidents:
+  - text: reads stay fresh
+    run: use cassandra; set x 1; settle; cut a c; set x 2 level=$write; read x@c level=$read
+    goal: expect fresh
+~~~`;
+
 const PRACTICE_TIME_MS = 1_798_000_000_000;
 
 const pathFor = (key: string): string =>
