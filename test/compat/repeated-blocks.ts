@@ -27,7 +27,10 @@ function listUnits({ sections, layout }: Chapter, lines: readonly string[]): Uni
 
     const exercises = own.filter(({ info }) => info.startsWith('exercise'));
     const examples = own.filter((fence) => !exercises.includes(fence));
-    return [examples, ...exercises.map((fence) => [fence])].map((group) => ({ fences: group, ranges: group.map(rangeOf) }));
+    return [examples, ...exercises.map((fence) => [fence])].map((group) => ({
+      fences: group,
+      ranges: group.map(rangeOf),
+    }));
   });
 }
 
