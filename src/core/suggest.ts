@@ -18,6 +18,12 @@ export function didYouMean(typed: string, known: Iterable<string>): string | und
   return best;
 }
 
+/** Like `didYouMean`, but for a chapter's file name, such as `04-copies`, it is enough that the number matches. */
+export function suggestLessonName(typed: string, known: readonly string[]): string | undefined {
+  const prefix = /^\d+-/.exec(typed)?.[0];
+  return didYouMean(typed, known) ?? known.find((name) => prefix !== undefined && name.startsWith(prefix));
+}
+
 function maxEdits(length: number): number {
   // A single letter is one edit from any other, so it may differ only in case.
   if (length < 2) return 0;

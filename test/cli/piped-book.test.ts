@@ -68,6 +68,9 @@ describe('without a full-screen terminal, learn', () => {
 
   it.each([
     ['learn 1.33', 'did you mean 1.3?'],
+    ['learn 01-seat', 'did you mean 01-cap-theorem?'],
+    ['learn 04-saved', 'did you mean 04-replication?'],
+    ['learn 99-seat', 'lists the chapters'],
     ['levels 99', 'there is no level'],
     ['learn short --book split', 'no short course'],
   ])('refuses `%s`', (line, message) => {

@@ -67,6 +67,7 @@ describe('before the screen opens', () => {
   it.each([
     ['talk.md', 'present needs an interactive terminal'],
     ['cap60', 'did you mean cap-60?'],
+    ['08-majority', 'did you mean 08-consensus?'],
     ['talk.md 3', 'give a number from 1 to 2, or a name: '],
     ['talk.md 2 --resume', 'give either a scene or --resume'],
     ['--notes', '--notes needs the presented file'],

@@ -11,7 +11,7 @@ import { ListOption } from './list-option.ts';
 const keepsOnlyLast = ({ required, variadic, parseArg, argChoices }: Option): boolean =>
   required && !variadic && (parseArg === undefined || argChoices !== undefined);
 
-/** The last value of a repeated option counts, as released scripts may expect. Each dropped one gets a warning. */
+/** The last value of a repeated option counts. Each dropped one gets a warning. */
 export function warnOfRepeatedOptions(command: Command): void {
   for (const option of command.options.filter(keepsOnlyLast)) {
     const values: string[] = [];

@@ -1,16 +1,16 @@
 import { existsSync } from 'node:fs';
-import { resolve, sep } from 'node:path';
+import { parse, resolve, sep } from 'node:path';
 import { expandBackground } from '../../book/background.ts';
 import type { Book } from '../../book/contents.ts';
 import { needsPreparation, prepareBook } from '../../book/exercises/prepare.ts';
 import type { Chapter, CommandLine, Section } from '../../book/types.ts';
 import { openSession } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { didYouMean } from '../../core/suggest.ts';
+import { suggestLessonName } from '../../core/suggest.ts';
 import { clipInput } from '../../core/text.ts';
 import { loadSystems } from '../../systems/index.ts';
 import { builtInChaptersFolder } from '../io/built-in-files.ts';
-import { listWorkshops, loadLesson } from '../io/lesson-file.ts';
+import { listBuiltInChapters, listWorkshops, loadLesson } from '../io/lesson-file.ts';
 import { prepareWithProgress } from '../io/lesson-progress.ts';
 import { MAX_PARSE_ERRORS } from '../io/script-limits.ts';
 
@@ -42,8 +42,9 @@ export async function loadPresentation(
 /** Returns a Problem if the argument names neither a file nor a built-in lesson. */
 export function checkLessonExists(path: string): Problem | undefined {
   if (existsSync(path)) return undefined;
-  const names = listWorkshops().map(({ name }) => name);
-  const suggestion = didYouMean(path.replace(/\.\w+$/, ''), names);
+  const workshops = listWorkshops().map(({ name }) => name);
+  const chapters = listBuiltInChapters().map(({ file }) => parse(file).name);
+  const suggestion = suggestLessonName(path.replace(/\.\w+$/, ''), [...workshops, ...chapters]);
   const remedy =
     suggestion === undefined ? '`cap-tutor present` lists the built-in workshops' : `did you mean ${suggestion}?`;
   return new Problem(`there is no file or workshop "${clipInput(path, 200)}"`, remedy);
