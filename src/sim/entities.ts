@@ -238,6 +238,7 @@ export class ProcessInstance {
     const slowUs = this.disk.dirty ? slowDiskUs : 0;
     const durationUs = slowDiskUs === 0 ? healthyUs : slowUs;
     this.flushDoneUs = Math.max(nowUs + durationUs, this.flushDoneUs);
+    this.disk.isFlushSlow = this.flushDoneUs - nowUs > FLUSH_US[1];
     return this.flushDoneUs;
   }
 

@@ -25,6 +25,8 @@ export function describeEtcdMessage(m: EtcdMessage): string {
       return 'member removed';
     case 'stream-opened':
       return 'connect';
+    case 'commit-ready':
+      return `apply ${m.commit}`;
     case 'range':
       return `get ${m.key}`;
     case 'written':
