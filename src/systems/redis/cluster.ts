@@ -56,9 +56,8 @@ export function initClusterState(env: RedisEnv, isNewCluster: boolean): ClusterS
   };
 }
 
-function saveClusterConfig(env: RedisEnv, { owners, epoch, voted }: ClusterState, effects: RedisEffects): void {
-  env.disk.save(NODES_CONF, { owners, epoch, voted });
-  effects.flush();
+function saveClusterConfig(env: RedisEnv, { owners, epoch, voted }: ClusterState): void {
+  env.disk.saveAndSync(NODES_CONF, { owners, epoch, voted });
 }
 
 const shardMaster = ({ owners }: ClusterState, shard: number): MachineId => (owners[shard] as ShardOwner).node;
@@ -122,7 +121,7 @@ function startElection(env: RedisEnv, cluster: ClusterState, effects: RedisEffec
   cluster.epoch++;
   // As in Redis (auth_retry_time), an election that fails is repeated after four node timeouts.
   cluster.election = { epoch: cluster.epoch, votes: 0, retryAtUs: env.monotonicUs() + 4 * env.config.nodeTimeoutUs };
-  saveClusterConfig(env, cluster, effects);
+  saveClusterConfig(env, cluster);
   for (const { node } of cluster.owners)
     effects.heartbeat(node, { kind: 'vote?', epoch: cluster.epoch, master: masterOf(cluster, env.self) });
 }
@@ -207,7 +206,7 @@ function onVoteRequest(
   if (epoch <= cluster.voted) return;
   if (master !== masterOf(cluster, candidate) || !hasFailed(env, cluster, master)) return;
   cluster.voted = epoch;
-  saveClusterConfig(env, cluster, effects);
+  saveClusterConfig(env, cluster);
   effects.heartbeat(candidate, { kind: 'vote', epoch });
 }
 
@@ -237,10 +236,10 @@ function updateShardOwner(
   if (shardOfNode(owner.node) === shardOfNode(env.self)) {
     cluster.election = undefined;
     cluster.linkDownSinceUs = NEVER_SYNCHRONISED;
-    env.disk.save(REDIS_CONF_FILE, owner.node);
+    env.disk.saveAndSync(REDIS_CONF_FILE, owner.node);
     setReplicationSource(env, state, effects, owner.node, true);
   }
-  saveClusterConfig(env, cluster, effects);
+  saveClusterConfig(env, cluster);
 }
 
 /**

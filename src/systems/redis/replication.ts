@@ -36,6 +36,8 @@ export const redisTimers = timerKinds({
 /** Redis replication. `ReplicationHooks` in protocols/log-shipping/types.ts defines the hooks. */
 export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisConfig, RedisMessage>({
   server: 'redis',
+  // A change of role does not sync the append-only file (replication.c).
+  savesSourceAlone: true,
   callTimeouts: ({ sentinel }) => ({
     dialUs: REPL_TIMEOUT_US,
     idleUs: US_PER_S,
