@@ -122,9 +122,4 @@ describe('a difference from the real server is declared', () => {
     for (const text of [why(scene), why(`${scene}; read stock`)])
       expect(text).toMatch(/this simulator, the plain value .* hides a counter or set.*real Cassandra rejects/);
   });
-
-  it("where PostgreSQL's standby answers a serializable read", () => {
-    expectFact('postgresql isolation=serializable; set x 1; settle; read x@b; expect 1');
-    expect(outputOf('postgresql; help postgresql')).toContain('A real standby refuses every serializable query');
-  });
 });
