@@ -53,6 +53,13 @@ export const crdtMergeExplanations = defineRules({
     effect: 'dropped',
     caption: null,
   },
+  survivedDelete: {
+    template: '{op:quote} had not seen {winner:command}, so the whole value stays beside its tombstone',
+    summary:
+      'a delete removes a CRDT only if it has seen every update, and {op:quote} had not seen {winner:command}, so the whole value survived',
+    effect: 'dropped',
+    caption: '{node:each} kept the whole value, because {op:quote} had not seen {winner:quote}',
+  },
   addWon: {
     template: '{item} stays in the set: {op:quote} had not seen {winner:command}',
     summary:
@@ -94,9 +101,9 @@ export function explainMergedValue(because: ReasonRecorder, crdt: DottedCrdt, is
 
 /** Records what each node contributed. In Redis, increments can build on a value that was assigned with SET. */
 function explainCounter(because: ReasonRecorder, crdt: DottedCrdt, shares: readonly CrdtItem[]): void {
-  const assigned = latestItem(itemsOfKind(crdt, 'register'));
+  const assigned = latestItem(itemsOfKind(crdt, 'register'))?.value ?? null;
   because?.(crdtMergeExplanations.summed, {
-    base: assigned === undefined ? '' : `, plus the assigned ${assigned.value}`,
+    base: assigned === null ? '' : `, plus the assigned ${assigned}`,
     parts: joinWithAnd(shares.map(({ value, dot }) => `${value} from ${nodeReference(nodeOfActor(dot.server))}`)),
   });
 }

@@ -6,10 +6,11 @@ import { UpdateLineage, type WriteStatus } from './write-tracking.ts';
 // calls `trackCrdtWrite`, and `crdtWriteStatus` later tells what any replica has of it. An add of `milk`, for example,
 // is absent from a replica until its clock includes the add's dot, then visible, and superseded once `milk` is removed.
 
-/** Identifies an update for `crdtWriteStatus`. A pure removal does not use its dot. */
+/** Identifies an update for `crdtWriteStatus`. A pure removal is recognised by its effect, unless it `usesDot`. */
 export interface CrdtWrite {
   readonly update: CrdtUpdate;
   readonly dot: Dot;
+  readonly usesDot: boolean;
 }
 
 /** Links each dot to its server's previous one. */
@@ -26,20 +27,25 @@ function itemsAt(crdt: DottedCrdt, paths: CrdtUpdate['removes']): readonly CrdtI
 }
 
 /** Starts to follow an update that is applied to `before`. Undefined if it changes nothing. */
-export function trackCrdtWrite(before: DottedCrdt, update: CrdtUpdate, dot: Dot): CrdtWrite | undefined {
+export function trackCrdtWrite(
+  before: DottedCrdt,
+  update: CrdtUpdate,
+  dot: Dot,
+  usesDot: boolean = update.adds !== undefined,
+): CrdtWrite | undefined {
   const { adds, seen } = update;
-  if (adds === undefined) {
+  if (!usesDot) {
     // If the replica already reflects the removal, there is nothing to follow.
-    return removalStatus(before, update) === undefined ? { update, dot } : undefined;
+    return removalStatus(before, update) === undefined ? { update, dot, usesDot } : undefined;
   }
 
   const previousDot = joinVectors(before.clock, seen).find(({ server }) => server === dot.server);
   dotLineage.link(dot, previousDot);
-  if (isIncrement(adds)) {
+  if (adds !== undefined && isIncrement(adds)) {
     const [previousShare] = itemsAt(before, adds.path);
     shareLineage.link(dot, previousShare?.dot);
   }
-  return { update, dot };
+  return { update, dot, usesDot };
 }
 
 /**
@@ -48,15 +54,16 @@ export function trackCrdtWrite(before: DottedCrdt, update: CrdtUpdate, dot: Dot)
  */
 export function crdtWriteStatus(
   crdt: DottedCrdt,
-  { update, dot }: CrdtWrite,
+  { update, dot, usesDot }: CrdtWrite,
   lastWriteWins: boolean,
 ): WriteStatus | undefined {
   const { adds } = update;
-  if (adds === undefined) return removalStatus(crdt, update);
+  if (!usesDot) return removalStatus(crdt, update);
 
   const latestDot = crdt.clock.find(({ server }) => server === dot.server);
   const hasReceived = latestDot !== undefined && dotLineage.includes(latestDot, dot);
   if (!hasReceived) return undefined;
+  if (adds === undefined) return itemsAt(crdt, update.removes).length === 0 ? 'visible' : 'superseded';
 
   const items = itemsAt(crdt, adds.path);
   // A later increment replaces the share, but still counts this one.

@@ -101,6 +101,7 @@ export const options: readonly OptionSpec[] = [
     name: 'datatype',
     on: ['use'],
     values: ['counter', 'set', 'map'],
+    selectsTopology: true,
     help: "the bucket's CRDT type, which Riak merges automatically; omit for plain objects and Riak 1.4 counters",
   },
   {
