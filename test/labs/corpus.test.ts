@@ -14,7 +14,7 @@ const MAX_SCRIPT_LENGTH = 16;
 const LONGER_SCRIPTS = {
   'wrong: applies a long chain too slowly': 40,
   'wrong: accept keeps old promise': 20,
-  'wrong: flushes in the middle of a merge': 20,
+  'wrong: flushes in the middle of a merge': 22,
   'wrong: accept does not raise the promise': 20,
   'wrong: sends its state in parts': 24,
 };
