@@ -2,6 +2,7 @@ import { pushAll } from '../core/arrays.ts';
 import { compareCodeUnits } from '../core/order.ts';
 import { Problem } from '../core/problem.ts';
 import { clipInput } from '../core/text.ts';
+import { wholeLineSpan } from './markdown/source-runs.ts';
 import { parseChapter } from './parse/chapter.ts';
 import type { Chapter, ChapterParseResult } from './types.ts';
 
@@ -47,15 +48,17 @@ export function parseBook(
       chapters.push(chapter);
       continue;
     }
-    const same = duplicate.slug === chapter.slug ? `slug ${chapter.slug}` : `number ${chapter.number}`;
-    problems.push(
-      new Problem(`${clipInput(duplicate.file)} already has the ${same}`, 'choose another', {
-        from: 0,
-        to: 1,
-        line: 1,
-        file,
-      }),
-    );
+    problems.push(describeDuplicate(chapter, text, duplicate));
   }
   return { chapters, problems };
+}
+
+function describeDuplicate({ file, slug, number }: Chapter, text: string, earlier: Chapter): Problem {
+  const same = earlier.slug === slug ? `slug ${slug}` : `number ${number}`;
+  const what = `${clipInput(earlier.file)} already has the ${same}`;
+  const lines = text.split(/\r?\n/);
+  const index = earlier.slug === slug ? lines.findIndex((line) => line.startsWith('slug:') && line.includes(slug)) : -1;
+  if (index < 0) return new Problem(what, 'choose another', { from: 0, to: 1, line: 1, file });
+  const remedy = 'change this line: each lesson stores its answers under a slug of its own';
+  return new Problem(what, remedy, { ...wholeLineSpan(lines[index] ?? '', index + 1), file });
 }

@@ -85,7 +85,8 @@ describe('a script read as a chapter', () => {
 
 describe('Markdown without metadata', () => {
   it('generates the title, slugs and guess names', () => {
-    const { title, sections } = parse(`---\nauthor: Ana\n---\n${MARKDOWN_STARTER}# 1\n## 1\n`, 'My talk.md');
+    const unnamed = MARKDOWN_STARTER.replace(/ name=\S+/, '');
+    const { title, sections } = parse(`---\nauthor: Ana\n---\n${unnamed}# 1\n## 1\n`, 'My talk.md');
     expect(title).toBe('My workshop');
     expect(sections.map(({ slug }) => slug)).toEqual(['an-isolated-node', 'the-partition-heals', 'scene', 'scene-2']);
     expect(sections.flatMap(progressKeysOf)).toEqual(['guess-what-does-c-answer']);

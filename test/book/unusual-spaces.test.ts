@@ -78,3 +78,25 @@ describe('unusual spaces in YAML', () => {
     expect(withoutPositions(guess(text))).toBe(withoutPositions(guess(text, ' ')));
   });
 });
+
+describe("an unusual space after a heading's hashes", () => {
+  const LESSON =
+    '#~Title\n\nText.\n\n##~Two\n\n###~Aside <!-- background -->\n\nMore.\n\n ##~~Three <!-- #third -->\nEnd.';
+  const parseWith = (text: string, space: string) => parseLesson(text.replaceAll('~', space), 'a.md').chapter;
+
+  it.each(['\u00a0', '\u202f', '\u2003', '\u3000', '\u2009'])('is a plain one at every level (case %#)', (space) => {
+    const chapter = parseWith(LESSON, space);
+    expect(chapter.sections.map(({ title, slug }) => `${slug} ${title}`)).toEqual([
+      'start Title',
+      'two Two',
+      'third Three',
+    ]);
+    expect(withoutPositions(chapter)).toBe(withoutPositions(parseWith(LESSON, ' ')));
+  });
+
+  it('stays in code, and hashes without any space are text', () => {
+    const { sections } = parseWith('##Two\n\n```\n##~fenced\n```\n\n    ##~indented\n', '\u00a0');
+    expect(sections).toHaveLength(1);
+    expect(JSON.stringify(sections)).toMatch(/##Two.*##\u00a0fenced.*##\u00a0indented/);
+  });
+});

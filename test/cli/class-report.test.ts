@@ -70,7 +70,7 @@ describe('cap-tutor progress FILE...', () => {
     expect(stdout).toMatch(
       /███░{7} .*Who has the seat\?\n +1 of 4 right \(25%\)\n +commonest wrong answer \(2\): =ben\n\n█{5}░{5} .*Buy it/,
     );
-    expect(stdout).toContain('1 of 2 solved (50%), 1 more after seeing the solution, 3 did');
+    expect(stdout).toContain('1 of 2 solved unaided (50%), 1 more after seeing the solution');
     const { tasks, hardest, people } = JSON.parse(report('--json').stdout);
     expect(hardest).toEqual(['shop/seat', 'shop/buy']);
     expect(tasks[0]).toMatchObject({ attempted: 4, right: 1, wrong: 3, notScored: 1, notAttempted: 0 });
@@ -322,7 +322,7 @@ describe('cap-tutor author check', () => {
     const { stdout } = check(
       workspace.writeFile('deck.md', '# One\n\n```text\n???\n```\n\n# Two\n\nText.\n???\nThe answer.\n'),
     );
-    expect(stdout.match(/:\d+:1: advice: remark's/g)).toEqual([":10:1: advice: remark's"]);
+    expect(stdout.match(/:\d+:1: advice: in remark/g)).toEqual([':10:1: advice: in remark']);
   });
 
   it('lists the answers that a design accepts', () => {

@@ -5,6 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { type ExportOptions, runExportCommand } from '../../src/frontends/export/export.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
+import { GUESS } from '../harness/edited-lesson.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 
 const workspace = new CliWorkspace();
@@ -21,7 +22,7 @@ Opening words. <!-- note: private remark -->
 set x "<!--<script></script>"
 \`\`\`
 ## Second
-Closing words.
+Closing words. <!-- TODO: one more private remark -->
 \`\`\`cap
 read x
 \`\`\`
@@ -119,6 +120,40 @@ it.each(['html', 'md', 'cast', 'svg'])('reports a failed expectation and still w
   expect(code).toBe(1);
   expect(printed).toContain(`${file}:2:`);
   expect(read(`wrong.${extension}`)).toMatch(/✗.*read apple/s);
+});
+
+describe('text that may be private', () => {
+  const deck = '# Deck\n\n## One\n\nA question.\n\n???\nThe answer.\n';
+  const commented = `# Stale reads <!-- omit in toc -->\n\n${GUESS.replace('retrun?', 'return? <!-- too easy? -->')}`;
+
+  it.each(['html', 'md', 'cast', 'svg'])('refuses a line ??? in .%s, with both remedies', async (extension) => {
+    const { code, printed } = await exportTo(`remark.${extension}`, { file: write('deck.md', deck) });
+    expect([code, existsSync(pathOf(`remark.${extension}`))]).toEqual([2, false]);
+    expect(printed).toMatch(/deck\.md:7:1: .*<!-- note: … -->.*write \\\?\?\?/s);
+  });
+
+  it('exports that lesson after either remedy, and prints it as it is', async () => {
+    await exportTo('escaped.md', { file: write('as-text.md', deck.replace('???', '\\???')) });
+    expect(read('escaped.md')).toMatch(/\?\?\?\sThe answer/);
+    await exportTo('noted.md', { file: write('as-note.md', deck.replace(/\?{3}\n(.*)/, '<!-- note: $1 -->')) });
+    expect(read('noted.md')).not.toContain('The answer');
+    expect(workspace.run(['learn', write('printed.md', deck)]).stdout).toContain('The answer');
+  });
+
+  it.each(['md', 'cast', 'svg'])('leaves a comment in the title or a question out of .%s', async (extension) => {
+    expect((await exportTo(`plain.${extension}`, { file: write('commented.md', commented) })).code).toBe(0);
+    expect(read(`plain.${extension}`)).toContain('Stale reads');
+    expect(read(`plain.${extension}`)).not.toMatch(/omit|easy/);
+  });
+
+  it('refuses only the web page for such a comment, at the lines that `author check` names', async () => {
+    const file = write('commented.md', commented);
+    const placesIn = (text: string) => text.match(/(?<=commented\.md:)\d+:\d+(?=: (advice: )?a web page)/g);
+    const { code, printed } = await exportTo('commented.html', { file });
+    expect([code, existsSync(pathOf('commented.html'))]).toEqual([2, false]);
+    expect(placesIn(printed)).toEqual(['1:15', '6:26']);
+    expect(placesIn(workspace.run(['author', 'check', file, '--seeds', '1']).stdout)).toEqual(['1:15', '6:26']);
+  });
 });
 
 describe('bad input', () => {

@@ -1,23 +1,53 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { questionsOf } from '../../src/book/exercises/questions.ts';
 import { MARKDOWN_STARTER } from '../../src/book/starters.ts';
 import { COMMAND_EXERCISE_YAML, codeFence, FRONT_MATTER } from '../book/chapter-fixtures.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
+import { parse } from '../harness/edited-lesson.ts';
 
 const workspace = new CliWorkspace();
 afterAll(() => workspace.remove());
 
-it('verifies a new starter, a script, and sections written for separate clusters', () => {
+it('verifies a new starter and a script, and runs a lesson on one cluster', () => {
   expect(workspace.run(['author', 'new', 'new.md'])).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('test it with `cap-tutor author check`'),
   });
   workspace.writeFile('quits.cap', 'set x 1\nexpect ok\nquit\nexpect fail\n');
   workspace.writeFile('separate.md', '## A\n```cap\ncrash b; crash c\n```\n## B\n```cap\nset x 1\nexpect ok\n```\n');
-  const { code, stderr } = workspace.run(['verify', 'new.md', 'quits.cap', 'separate.md']);
-  expect(stderr).toMatch(/^cap-tutor: separate\.md: warning: this passes only if/);
-  expect(code).toBe(0);
+  expect(workspace.run(['verify', 'new.md', 'quits.cap'])).toMatchObject({ code: 0, stderr: '' });
+  expect(workspace.run(['verify', 'separate.md']).code).toBe(1);
+});
+
+it('writes starters that keep their answers after an edit or a new file name, and share none', () => {
+  const [first, second] = ['one.md', 'two.md'].map((file) => {
+    workspace.run(['author', 'new', file]);
+    return readFileSync(join(workspace.path, file), 'utf8');
+  });
+  const storedUnder = (text: string, file: string) => {
+    const chapter = parse(text, file);
+    return [chapter.slug, ...questionsOf(chapter).keys()];
+  };
+  const reworded = first.replace('What does c answer?', 'What do you get from c?');
+  expect(storedUnder(reworded, 'week1.md')).toEqual(storedUnder(first, 'one.md'));
+  expect(parse(second, 'one.md').slug).not.toBe(parse(first, 'one.md').slug);
+});
+
+it('says which line to change in a copy of a starter', () => {
+  mkdirSync(join(workspace.path, 'weeks'));
+  workspace.run(['author', 'new', 'weeks/week1.md']);
+  const copy = readFileSync(join(workspace.path, 'weeks/week1.md'), 'utf8').replace('My workshop', 'Week 2');
+  expect(copy).toMatch(/^# .*Give each copy of the file its own\.\nslug: /m);
+  workspace.writeFile('weeks/week2.md', copy);
+  const command = ['export', 'weeks', '-o', 'weeks.md'];
+  expect(workspace.run(command)).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/week2\.md:3:1: week1\.md already has the slug.*change this line/s),
+  });
+  workspace.writeFile('weeks/week2.md', copy.replace(/^slug: .*/m, 'slug: week-2'));
+  expect(workspace.run(command).code).toBe(0);
 });
 
 it('never overwrites a file with a starter', () => {
@@ -32,7 +62,9 @@ it('never overwrites a file with a starter', () => {
 it('fails on editorial rules only with --strict', () => {
   workspace.writeFile(
     '01-a.md',
-    `---\ntitle: My workshop\nslug: a\nminutes: 60\nsummary: A.\n---\n${MARKDOWN_STARTER.replace(/ +feedback.*\n/, '').replace(/<!-- note:.*?-->/gs, '')}`,
+    `---\ntitle: My workshop\nslug: a\nminutes: 60\nsummary: A.\n---\n${MARKDOWN_STARTER.replace(/ +feedback.*\n/, '')
+      .replace(/ name=\S+/, '')
+      .replace(/<!-- note:.*?-->/gs, '')}`,
   );
   const check = ['author', 'check', '01-a.md', '--seeds', '1'];
   expect(workspace.run(check)).toMatchObject({

@@ -1,0 +1,148 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { parseLesson } from '../../src/book/parse/lesson.ts';
+import { documentOf, findNamingComments, stripPrivateText } from '../../src/book/parse/private-text.ts';
+import { findRemarkNotes } from '../../src/book/validate/surprises.ts';
+import { ESSAY, GUESS, parse, QUIZ } from '../harness/edited-lesson.ts';
+
+const NOTES = [
+  '<!-- note: SECRET -->',
+  '  <!--NOTES: SECRET-->',
+  'Before <!-- note: SECRET --> between <!-- note: SECRET --> after.',
+  '<!--\nnote: SECRET\n\n## SECRET\n```cap\nSECRET\n```\n--> after <!-- note: SECRET -->',
+  '## Heading <!-- note: SECRET -->',
+  '- item <!-- note: SECRET\n  SECRET -->',
+];
+const COMMENTS = [
+  '<!-- SECRET -->',
+  '<!-- #SECRET -->',
+  'Before <!-- SECRET --> between <!--SECRET--> after.',
+  '<!-- SECRET\n\n## SECRET\n```cap\nSECRET\n```\n--> after <!-- SECRET -->',
+  '## Named <!-- SECRET --> <!-- #named -->',
+  '### Aside <!-- SECRET -->',
+  '> quote <!-- SECRET\n> SECRET -->',
+  '| a |\n| - |\n| b <!-- SECRET --> |',
+  '\n<pre>\ntext <!-- SECRET -->\n</pre>\n',
+  '\n[//]: # (SECRET)\n',
+];
+const OTHER = [
+  '',
+  'Text.',
+  '# Title',
+  '## Scene',
+  '## Scene <!-- #slug -->',
+  '\nTwo\nlines <!-- #two -->\n---',
+  '<!-- pause -->',
+  'A **quorum** <!-- word --> decides.',
+  '### More <!-- background -->',
+  '<!-- /background -->',
+  '`<!-- note: code -->`',
+  '~~~\n<!-- note: code -->\n<!-- code -->\n~~~',
+  '```cap\nset x "<!-- note: value -->"  # shown\n```',
+];
+
+const strip = (text: string): string => stripPrivateText(parse(text) ?? parse('Text.'), text);
+
+/** Only `author check` reads the claims. */
+const contentOf = (text: string, file = 'talk.md'): string =>
+  JSON.stringify(parseLesson(text, file), (key, value: unknown) =>
+    ['notes', 'at', 'commentAt', 'claims'].includes(key) ? undefined : value,
+  );
+
+describe('stripPrivateText', () => {
+  it('removes every form of note and comment, and the rest parses as before', () => {
+    const pieces = fc.array(fc.constantFrom(...NOTES, ...COMMENTS, ...OTHER));
+    const start = fc.constantFrom('', '\ufeff', '---\n# SECRET\ntitle: "C# basics" # SECRET\n---\n');
+    fc.assert(
+      fc.property(start, pieces, fc.constantFrom('\n', '\r\n'), (front, body, newline) => {
+        const text = `${front}Start.\n\n${body.join('\n')}`.replaceAll('\n', newline);
+        expect(strip(text)).not.toContain('SECRET');
+        expect(contentOf(strip(text))).toBe(contentOf(text));
+      }),
+    );
+  });
+
+  it('keeps code and the comments that have a meaning', () => {
+    expect(strip(OTHER.join('\n'))).toBe(OTHER.join('\n'));
+  });
+
+  it('removes a note or a comment that is never closed', () => {
+    expect(strip('Text.\n<!-- note: SECRET\nSECRET')).toBe('Text.\n<!-- -->\n<!-- -->');
+    expect(strip('Text.\n\n<!-- SECRET\n\nSECRET')).not.toContain('SECRET');
+  });
+
+  it('removes the comments of an exercise, but not what looks like one in a command or in code', () => {
+    const text = `~~~exercise
+# SECRET
+kind: do  # SECRET
+slug: write
+title: "Item #1 <!-- SECRET -->"
+question: Write \`<!-- code -->\`.
+goal: expect x@a = "<!-- value -->"
+solution: |
+  set x "<!-- value -->"
+hints:
+  - It's easy. <!-- SECRET -->
+lesson: |
+  # A heading
+  A stray \` tick.
+
+  <!-- SECRET
+  SECRET --> And \`code\`.
+~~~`;
+    expect(parseLesson(text, 'talk.md').problems).toEqual([]);
+    expect(strip(text)).toBe(
+      text
+        .replace(/# SECRET/g, '#')
+        .replace(/ SECRET -->/g, ' -->')
+        .replace(/SECRET/, ''),
+    );
+  });
+
+  it('keeps an old title in renamed:, which leads to stored answers', () => {
+    const text = '---\nslug: a\nrenamed: { "a/Old <!-- toc -->": "a/Old" }\n---\n# Old\n\nText.';
+    expect(strip(text)).toBe(text);
+  });
+
+  it('changes nothing that a reader sees in the first chapter and the levels, which have every mark', () => {
+    const folder = new URL('../../chapters/', import.meta.url);
+    for (const file of [readdirSync(folder).find((name) => name.startsWith('01-')), 'workshops/levels.md']) {
+      const text = readFileSync(new URL(file, folder), 'utf8');
+      expect(contentOf(strip(text), file)).toBe(contentOf(text, file));
+    }
+  });
+});
+
+const linesFound = (find, text: string): number[] => find(parse(text), documentOf(text)).map(({ at }) => at.line);
+
+describe('a comment in a text that names stored answers or a link', () => {
+  it.each([
+    ['the title', '# Title <!-- c -->\n\nText.', 1],
+    ['the title in the front matter', '---\ntitle: Title <!-- c -->\n---\nText.', 2],
+    ['a heading without a slug', '# Title\n\n## One <!-- c -->\n\nText.', 3],
+    ['a guess', GUESS.replace('retrun?', 'return? <!-- c -->'), 4],
+    ['a question', QUIZ.replace('three?', 'three?\n  <!-- c\n  d -->'), 8],
+    ['a choice', QUIZ.replace('all of them', 'all <!-- c -->'), 10],
+    ['a key point', ESSAY.replace('model:', 'points: [A quorum <!-- c -->]\nmodel:'), 8],
+  ])('is found in %s', (_, text, line) => {
+    expect(linesFound(findNamingComments, text)).toEqual([line]);
+  });
+
+  it.each([
+    '<!-- c -->\n# Title\n\n## One <!-- c --> <!-- #one -->\n\n### Two <!-- c -->\n\n## Three <!-- note: c -->\nText.',
+    GUESS.replace('retrun?', 'return `<!-- c -->`? # c\nhint: Think. <!-- c -->'),
+  ])('is not found elsewhere (case %#)', (text) => {
+    expect(linesFound(findNamingComments, text)).toEqual([]);
+  });
+});
+
+it.each([
+  ['Text.\n???\nNote.\n\n---\n\nMore.\n\n???  \nNote.', [2, 9]],
+  ['- item\n???\nNote.', [2]],
+  ['```\n???\n```\n\n???\nNote.', [5]],
+  ['Text. <!--\n???\n-->\n\n???', [5]],
+  ['Text.\n\n<pre>\n???\n</pre>\n\n    ???\n\n\\???\n\nWhat???\n\n<!-- note:\n???\n-->', []],
+])("finds remark's notes outside code and comments in %j", (text, lines) => {
+  expect(linesFound(findRemarkNotes, text)).toEqual(lines);
+});
