@@ -11,6 +11,7 @@ import { launchChromium } from '../harness/chromium.ts';
 const CLI = fileURLToPath(new URL('../../bin/cap-tutor.js', import.meta.url));
 
 export const PHONE = { width: 390, height: 844 };
+export const SMALL_PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true };
 export const LAPTOP = { width: 1366, height: 650 };
 export const DESKTOP = { width: 1440, height: 900 };
 export const WITH_SIDEBAR = { width: 1680, height: 950 };
