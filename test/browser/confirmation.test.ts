@@ -1,7 +1,7 @@
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
 import { seriousFindings } from './accessibility.ts';
-import { DESIGN_SCENE, exportChapter, openPage, waitUntilReady } from './harness.ts';
+import { DESIGN_SCENE, exportChapter, openPage, SMALL_PHONE, waitUntilReady } from './harness.ts';
 
 // A tap selects an answer, or a button that gives up, and only Confirm acts on it.
 
@@ -57,8 +57,6 @@ probes: |
   set x 2 synchronous_commit=on
 ~~~
 `;
-
-const SMALL_PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true };
 
 const openAt = async (scene: string, options = {}) => openPage(`${await exportChapter(LESSON)}#${scene}`, options);
 const button = (page: Page, name: string) => page.getByRole('button', { name });
@@ -181,7 +179,27 @@ describe('on a touch screen', () => {
     await page.locator('.log-entry').waitFor();
   });
 
-  test.each(['design', 'order'])('a pick of the %s needs no Confirm, but giving up does', async (scene) => {
+  test.each([1, 2])('the last pick of a design with %d groups needs Confirm', async (groups) => {
+    const single = DESIGN_SCENE.replace('write: [one, all], ', '').replace('$write', 'quorum');
+    const page = await openPage(`${await exportChapter(groups === 1 ? single : DESIGN_SCENE)}#levels`, SMALL_PHONE);
+    if (groups === 2) await page.getByRole('group', { name: 'write' }).getByRole('button', { name: 'one' }).tap();
+    await page.getByRole('group', { name: 'read' }).getByRole('button', { name: 'quorum' }).tap();
+    await button(page, 'Confirm').waitFor();
+    expect(await stored(page)).not.toMatch(ANY_RESULT);
+    await button(page, 'Confirm').tap();
+    await expect.poll(() => stored(page)).toContain('"attempts": 1');
+  });
+
+  test('an earlier example cannot be tried until the open question is answered', async () => {
+    const lesson = LESSON.replace('~~~guess', '~~~cap\nuse etcd; set x 1\n~~~\n\n~~~guess');
+    const page = await openPage(`${await exportChapter(lesson)}#isolated`, SMALL_PHONE);
+    await button(page, 'it answers').waitFor();
+    expect(await button(page, 'Try it from here').count()).toBe(0);
+    await button(page, 'it answers').press('Enter');
+    await expect.poll(() => button(page, 'Try it from here').count()).toBe(2);
+  });
+
+  test.each(['design', 'order'])('the first pick of the %s needs no Confirm, but giving up does', async (scene) => {
     const page = await openAt(scene, SMALL_PHONE);
     await page.locator('.choice:enabled').first().tap();
     await expect.poll(() => button(page, 'Undo choice').isEnabled()).toBe(true);

@@ -1,7 +1,16 @@
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { seriousFindings } from './accessibility.ts';
-import { exportChapter, exportPage, LAPTOP, openPage, PHONE, pickFromNodeMenu, waitUntilReady } from './harness.ts';
+import {
+  exportChapter,
+  exportPage,
+  LAPTOP,
+  openPage,
+  PHONE,
+  pickFromNodeMenu,
+  SMALL_PHONE,
+  waitUntilReady,
+} from './harness.ts';
 import { SOLUTIONS } from './level-solutions.ts';
 
 const WIDE = { width: 1366, height: 768 };
@@ -164,4 +173,59 @@ it('saves the result and lets Enter continue while the picture plays', async () 
   await other.getByText('1 of 2 solved').waitFor();
   await page.keyboard.press('Enter');
   await title(page, 'Level 2 Plum').waitFor();
+});
+
+it('takes all the words of a pattern over its first placeholder', async () => {
+  const page = await openPage(await exportChapter(HOSTED), SMALL_PHONE);
+  await page.getByRole('button', { name: 'set KEY VALUE' }).tap();
+  await page.keyboard.type('x pear');
+  await page.getByRole('button', { name: 'Run command' }).tap();
+  await page.getByText('✓ Solved.').waitFor();
+});
+
+it('says that a level was solved before, goes on with one tap, and lets it be played again', async () => {
+  const url = await exportChapter(HOSTED);
+  const page = await openPage(url, SMALL_PHONE);
+  async function visit(scene: string): Promise<void> {
+    await page.goto(`${url}#${scene}`);
+    await page.reload();
+    await waitUntilReady(page);
+  }
+  async function solve(): Promise<void> {
+    await prompt(page).fill('set x pear');
+    await prompt(page).press('Enter');
+    await page.getByText('✓ Solved.').waitFor();
+  }
+  await solve();
+  await visit('plum');
+  await visit('pear');
+  await page.getByText('You solved this on an earlier visit').waitFor();
+  await solve();
+  expect(await page.getByText('earlier visit').count()).toBe(0);
+
+  await visit('plum');
+  await visit('pear');
+  await page.getByRole('button', { name: 'Continue' }).tap();
+  await title(page, /Plum/).waitFor();
+});
+
+it('lets Isolate correct an earlier click in a level', async () => {
+  const page = await openPage(`${await exportPage()}#levels/election`);
+  await pickFromNodeMenu(page, 'b', 'Isolate');
+  await pickFromNodeMenu(page, 'a', 'Isolate');
+  for (const line of ['wait 5s', 'set x pear @b']) {
+    await prompt(page).fill(line);
+    await prompt(page).press('Enter');
+  }
+  await page.getByText('✓ Solved.').waitFor();
+});
+
+it('lets Isolate meet a task that asks for a partition, after a click on a link', async () => {
+  const page = await openPage(`${await exportPage()}#1.2`);
+  const figure = page.locator('.cluster-panel');
+  await figure.getByRole('button', { name: 'cut a c' }).press('Enter');
+  await figure.getByRole('button', { name: 'heal a c' }).waitFor();
+  await figure.getByRole('button', { name: /^c \(/ }).click();
+  await page.getByRole('menuitem', { name: 'Isolate' }).click();
+  await page.getByRole('main').getByRole('button', { name: 'Continue' }).waitFor();
 });

@@ -1,7 +1,7 @@
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { seriousFindings } from './accessibility.ts';
-import { DESKTOP, exportPage, LAPTOP, openPage, PHONE } from './harness.ts';
+import { DESKTOP, exportPage, LAPTOP, openPage, PHONE, pickFromNodeMenu } from './harness.ts';
 
 const button = (page: Page, name: string | RegExp): Locator => page.getByRole('button', { name, exact: true });
 const suggestions = (page: Page): Locator => page.getByRole('group', { name: 'Commands to try' }).getByRole('button');
@@ -107,4 +107,28 @@ it("keeps an example's results in one column", async () => {
     .evaluateAll((cells) => cells.map(({ offsetLeft }) => offsetLeft));
   expect(edges.length).toBeGreaterThan(1);
   expect(new Set(edges).size).toBe(1);
+});
+
+it('isolates, undoes and redoes one click at a time, but undoes a typed settle alone', async () => {
+  const page = await openPage(`${await exportPage('cap-60')}#run=use+etcd;partition+a+b`);
+  const sides = () =>
+    page.locator('.node-button').evaluateAll((nodes) => nodes.map(({ title }) => /side \d/.exec(title)?.[0]));
+  const expectSides = (count: number) => expect.poll(async () => new Set(await sides()).size).toBe(count);
+  await pickFromNodeMenu(page, 'a', 'Isolate');
+  await page.locator('.log-command', { hasText: 'cut a; settle; play' }).waitFor();
+  await page.keyboard.press('Escape');
+  await expectSides(3);
+  await run(page, 'undo');
+  await expectSides(2);
+  await run(page, 'redo');
+  await expectSides(3);
+
+  await run(page, 'heal; settle');
+  await run(page, 'undo');
+  expect(await page.locator('.log-entry:last-child').innerText()).toMatch(/undid.*settle/);
+  await expectSides(1);
+  await run(page, 'undo');
+  await expectSides(3);
+  await run(page, 'undo');
+  await expectSides(2);
 });

@@ -18,3 +18,22 @@ it.each(systems.map(({ name }) => name))('the menu of every node of %s offers on
     expect(session.overview().sides).toHaveLength(1);
   }
 });
+
+function isolateAfter(faults: string, hasGoal: boolean) {
+  const session = openSeededSession('etcd', 1);
+  executeLine(session, faults);
+  const model = buildStageModel(session.overview());
+  const [{ command }] = nodeActions(model, model.nodes[0], undefined, hasGoal);
+  executeLine(session, command);
+  return [command, session.overview().sides.map((side) => side.join(''))];
+}
+
+it('isolates a node without reconnecting others', () => {
+  expect(isolateAfter('settle', false)).toEqual(['partition a', ['a', 'bc']]);
+  expect(isolateAfter('partition a b', false)).toEqual(['cut a', ['a', 'b', 'c']]);
+  expect(isolateAfter('partition c; heal a c', false)).toEqual(['cut a', ['a', 'b', 'c']]);
+});
+
+it.each(['cut a c', 'partition b'])('isolates with a partition while a goal is open, even after %s', (faults) => {
+  expect(isolateAfter(faults, true)).toEqual(['partition a', ['a', 'bc']]);
+});

@@ -16,6 +16,8 @@ export interface ReaderHost {
   readonly exitIfMemoryIsFull?: () => void;
   /** Lets the reader type `save`. Called once per sandbox or exercise. */
   readonly createFileAccess?: () => FileAccess;
+  /** True if a click on the diagram can inject a fault. */
+  readonly hasClickableDiagram?: boolean;
 }
 
 /** A typed command is cancelled, with `problem` as the reason, once `isFull` returns true. */

@@ -45,6 +45,8 @@ interface ClusterGraphProps {
   readonly isLocked: boolean;
   /** The reads and writes that a node's menu offers. */
   readonly requests: Requests | undefined;
+  /** True in a task, an exercise or a level. */
+  readonly hasGoal: boolean;
   /** The values written to each key, whose order decides their tints. */
   readonly written: WrittenValues;
   readonly onCommand: (line: string) => void;
@@ -64,6 +66,7 @@ export function ClusterGraph({
   target,
   isLocked,
   requests,
+  hasGoal,
   written,
   onCommand,
 }: ClusterGraphProps): ReactElement {
@@ -101,7 +104,7 @@ export function ClusterGraph({
   const [menu, setMenu] = useState<{ readonly name: string; readonly anchor: Element }>();
   const nodeControls = model.nodes.map((node) => {
     const current = target?.nodes.find(({ name }) => name === node.name);
-    const actions = target && current ? nodeActions(target, current, requests) : [];
+    const actions = target && current ? nodeActions(target, current, requests, hasGoal) : [];
     const activate = actions.length === 0 ? undefined : (anchor: Element): void => setMenu({ name: node.name, anchor });
     return { node, actions, id: node.name, label: node.name, description: describeNode(model, node), activate };
   });

@@ -15,6 +15,7 @@ export function createBrowserHost(): ReaderHost {
     nowMs: () => performance.now(),
     readDate,
     createFileAccess: createDownloadAccess,
+    hasClickableDiagram: true,
     // Browsers have no standard way to measure the heap from a local file.
     createMemoryGuard: () => ({ isFull: () => false }),
   };
