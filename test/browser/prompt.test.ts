@@ -25,6 +25,21 @@ it('completes, recalls, runs pasted lines and downloads a script', async () => {
   expect(await prompt.inputValue()).toBe('set x pear');
 });
 
+it('asks for `use` at a design without a cluster, and points settings back to its options', async () => {
+  const page = await openPage(`${await exportPage()}#3.9`);
+  const enter = async (line: string): Promise<void> => {
+    await promptOf(page).fill(line);
+    await promptOf(page).press('Enter');
+  };
+  await enter('W=2 R=2');
+  await page.getByText('name one option each for write, read').first().waitFor();
+  await enter('set price 45 level=quorum');
+  await waitForOutput(page, 'No cluster is running');
+  await enter('use cassandra; set price 45 level=quorum');
+  await waitForOutput(page, 'acknowledged');
+  expect(await page.getByRole('log').innerText()).not.toContain('etcd');
+});
+
 it('shows the closest sections for a question, and returns to the sandbox', async () => {
   const page = await openPage(`${await exportPage()}#1`);
   const enter = async (line: string): Promise<void> => {
