@@ -1,4 +1,4 @@
-import type { SharedList } from '../core/copy.ts';
+import { deepEqual, type SharedList } from '../core/copy.ts';
 import { type MachineId, NO_OP, type OpId } from '../core/ids.ts';
 import type { Json } from '../core/json-value-type.ts';
 import { majoritySize } from '../core/majority.ts';
@@ -8,13 +8,13 @@ import { nodeReference } from '../core/references.ts';
 import { type LogDescription, type LogEntry, ReplicatedLog } from '../core/replicated-log.ts';
 import type { ResultMessageFormat } from '../core/result-message-types.ts';
 import { clipInput, formatCount } from '../core/text.ts';
-import { parseDuration } from '../core/units.ts';
+import { parseDuration, US_PER_MS } from '../core/units.ts';
 import type { LogShippingState } from '../protocols/log-shipping/index.ts';
 import type { SqlStatement } from '../protocols/mvcc/sql-statement.ts';
 import type { HandoffHint, QuorumLogRecord, QuorumState } from '../protocols/quorum/types.ts';
 import type { RaftConfig, RaftEntry, RaftState } from '../protocols/raft/types.ts';
 import type { Disk } from '../sim/disk.ts';
-import type { Machine } from '../sim/entities.ts';
+import type { Machine, ProcessInstance } from '../sim/entities.ts';
 import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import type { Outcome, Value } from '../sim/process.ts';
 import type { TracedReason } from '../sim/trace.ts';
@@ -318,6 +318,21 @@ export function describeShippedLog(
   return { committed, uncommittedLabel: 'not yet visible to reads', note: [...notes, ...unflushed].join('; ') };
 }
 
+/** True if a flush in progress takes longer than on a healthy disk, even if the disk has since been repaired. */
+export function isFlushSlow({ machine, flushDoneUs }: ProcessInstance, nowUs: number): boolean {
+  return machine.slowDiskUs > 0 || flushDoneUs - nowUs > US_PER_MS;
+}
+
+/**
+ * The entries of a key whose `latest` value awaits a flush: the `flushed` one, if any, and the latest as pending. Use
+ * it only for a slow flush, or `play` would tell of every write twice.
+ */
+export function listUnflushedEntries(flushed: StoredEntry | undefined, latest: StoredEntry): readonly StoredEntry[] {
+  const entries = flushed === undefined ? [] : [flushed];
+  const isNewValue = latest.value !== null && !deepEqual(latest.value, flushed?.value);
+  return isNewValue ? [...entries, { ...latest, hidden: true, notYetVisible: true }] : entries;
+}
+
 /** The state shown for a node that exposes no data while it is down. */
 export const DOWN_NODE_STATE: NodeState = {
   role: 'down',
@@ -367,6 +382,7 @@ type KeyView = ReplicaValueView & { readonly key: string };
 export function inspectQuorumNode<K>(
   machine: Machine,
   process: string,
+  nowUs: number,
   filter: KeyFilter,
   view: (copy: K) => ReplicaValueView,
 ): NodeState {
@@ -393,13 +409,21 @@ export function inspectQuorumNode<K>(
   ];
   if (down.length > 0) details.push(['peers marked down', formatNodeList(down)]);
 
+  const showsPending = isFlushSlow(machine.process(process), nowUs);
+  const entries = keys.map(toStoredEntry).flatMap((entry) => {
+    const { key } = entry;
+    const oldestUnflushed = state?.unflushedKeys.indexOf(key) ?? -1;
+    if (!showsPending || oldestUnflushed < 0) return [entry];
+    const flushed = state?.copiesBeforeWrite.at(oldestUnflushed);
+    return listUnflushedEntries(flushed === undefined ? undefined : toStoredEntry({ key, ...view(flushed) }), entry);
+  });
   const firstVersions = keys
     .slice(0, SHOWN_VERSIONS)
     .flatMap(({ key, branches }) => branches.map(([, version]) => ({ key, version })));
   return {
     role,
     stats,
-    entries: keys.map(toStoredEntry),
+    entries,
     internals: describeVersions('version vector', 'version', firstVersions),
     protocolLines: formatPeerLines(hintHomes, down),
     hints: hintViews.map(({ key, value, siblings = false }) => ({ key, value, siblings })),

@@ -10,7 +10,7 @@ import type { Diagnosis } from './diagnosis/diagnose.ts';
 import { rivalsOf, sourcesOf } from './facts/reading.ts';
 import { findRoute } from './facts/replication.ts';
 import type { Reading } from './facts/run-facts.ts';
-import type { CopyChange, WriteLife } from './facts/write-life.ts';
+import { APPLIED, type CopyChange, type WriteLife } from './facts/write-life.ts';
 import type { IndexedRun } from './indexed-run.ts';
 import { line, tree } from './text/format.ts';
 import { referToCommand } from './text/format-clause.ts';
@@ -82,9 +82,12 @@ function describeNodes(run: IndexedRun, life: WriteLife, reading: Reading): read
 /** What one node did with a write: "stored at once; dropped after 3 s". A long list loses its middle. */
 function describeChanges(run: IndexedRun, life: WriteLife, changes: readonly CopyChange[]): string {
   if (changes.length === 0) return 'never had it';
-  const isSoonVisible = ({ after, atUs }: CopyChange, next: CopyChange | undefined): boolean =>
-    after === 'stored' && next?.after === 'visible' && next.atUs - atUs < SLOW_OPERATION_US;
-  const notable = changes.filter((change, i) => !isSoonVisible(change, changes[i + 1]));
+  const isSoonApplied = ({ after, atUs }: CopyChange, next: CopyChange | undefined): boolean =>
+    after === 'stored' &&
+    next?.after !== undefined &&
+    APPLIED.includes(next.after) &&
+    next.atUs - atUs < SLOW_OPERATION_US;
+  const notable = changes.filter((change, i) => !isSoonApplied(change, changes[i + 1]));
 
   const texts = notable.map((change) => describeChange(run, life, change));
   if (texts.length <= MAX_CHANGES) return texts.join('; ');
@@ -100,7 +103,9 @@ function describeChange(run: IndexedRun, life: WriteLife, change: CopyChange): s
   if (!isExact) return `${state} at an untraced time`;
 
   const us = atUs - (life.origin?.atUs ?? atUs);
-  const isPrompt = us < SLOW_OPERATION_US && (after === 'visible' || before === undefined);
+  const isPrompt =
+    us < SLOW_OPERATION_US &&
+    (after === 'visible' || before === undefined || (before === 'stored' && after === 'superseded'));
   const when = `${state} ${isPrompt ? 'at once' : `after ${formatDuration(us)}`}`;
 
   const { trace } = run.index;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { followAdvice } from './follow-advice.ts';
+import { why } from './why-text.ts';
 
 const READ_AFTER_RECOVERY = 'heal; restart; settle; cy: read seat';
 const WARNING = 'overwrites seat=ana, which another client wrote';
@@ -53,6 +54,26 @@ describe("a remedy that overwrites another client's value", () => {
   it('says so if the other write timed out but took effect', () => {
     const script = 'cassandra; set seat free; settle; crash c; ana: set seat ana level=all; ben: set seat ben @c';
     expect(listWarnings(script)).toContain(WARNING);
+  });
+
+  it.each([
+    [`${sale('etcd')}; ben@c: delete seat`, 'deletes seat=ana'],
+    [`${sale('postgresql')}; ben@c: delete seat`, 'deletes seat=ana'],
+    ['mongodb; ana: set seat ana; crash b c; ben: set seat ben & wait 1s', 'overwrites seat=ana'],
+    ['rdbms; ana: begin; ana: set seat ana; ben: set seat ben', 'overwrites seat=ana'],
+    ['kubernetes; ana: apply web image=v1; partition cp3; ben: apply web image=v2 @cp3', 'overwrites web=1 v1'],
+    ...['mysql', 'postgresql'].map((system) => [
+      `${system}; cy: begin; cy: set seat cy; ana: set seat ana timeout=1s; cy: commit; settle; crash a; ben: set seat ben @a`,
+      'overwrites seat=ana',
+    ]),
+  ])('says so of a delete, a completion, an object or a late write: %s', (script, warning) => {
+    expect(why(script)).toContain(`${warning}, which another client wrote`);
+  });
+
+  it('says nothing of a merge that changes another field', () => {
+    const answer = why('kubernetes; ana: apply web image=v1; partition cp3; ben: apply web replicas=3 @cp3');
+    expect(answer).toContain('heal; ben: apply');
+    expect(answer).not.toContain('overwrites');
   });
 
   it('says so if the default client wrote the value after the fault', () => {

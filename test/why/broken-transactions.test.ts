@@ -37,6 +37,11 @@ describe.each(systemsWith('begin'))('a transfer on %s', (system) => {
     expect(remedies[0]).toMatchObject({ command: 'heal; add bob 30 @a', caveat: OUTSIDE });
   });
 
+  it.each(['wait 1s', 'ben: read bob'])('still warns after `%s`', (step) => {
+    const { remedies } = followAdvice(`${cutOff}; add bob 30; ${step}; add bob 30 @a`, 'read bob');
+    expect(remedies[0].caveat).toContain(OUTSIDE);
+  });
+
   it('gives no such warning once its client has rolled back', () => {
     const { remedies } = followAdvice(`${cutOff}; add bob 30; rollback; add bob 30 @a`, 'read bob');
     expect(remedies[0]).toMatchObject({ command: 'heal; add bob 30 @a', caveat: undefined });
@@ -100,4 +105,16 @@ describe("MySQL's lock timeout", () => {
   it('mentions no transaction if there was none', () => {
     expect(explainFailure(`${LOCKED}; bo: add q 10`, 4, /Lock wait timeout/).summary).not.toContain('transaction');
   });
+});
+
+it.each([
+  'postgresql synchronous_standby_names=b; crash b; begin; set x 1; commit; set y 1',
+  'mysql rpl_semi_sync_source_enabled=ON; crash b c; begin; set x 1; commit & wait 1s; set y 1 & wait 1s',
+])('a transaction whose commit is pending is not called rolled back: %s', (script) => {
+  const { remedies } = followAdvice(script, 'read x @a');
+  expect(remedies).not.toEqual([]);
+  for (const { caveat, value } of remedies) {
+    expect(caveat).not.toContain(OUTSIDE);
+    expect(value).toBe('1');
+  }
 });

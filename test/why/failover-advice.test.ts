@@ -36,14 +36,14 @@ it('moves a weaker write to the new primary', () => {
 
 it.each(['add n 1 @a timeout=2s', 'add n 1 @a'])('decides %s on the old primary before it reads the result', (add) => {
   expect(adviceFor(`${SYNC_B} nodes=2; partition a; promote b; ${add}`)).toEqual([
-    'heal; follow a b; settle; read n @b (shows whether command 4 took effect)',
+    'heal; follow a b; settle; read n @b (may show whether command 4 took effect)',
   ]);
 });
 
 it('does not repeat an add that a former source keeps', () => {
   const failover = 'mysql rpl_semi_sync_source_enabled=ON; partition a; promote b; follow c b';
   expect(adviceFor(`${failover}; add n 5 @a timeout=2s`)).toEqual([
-    'heal; follow a b; settle; read n @b (shows whether command 5 took effect)',
+    'heal; follow a b; settle; read n @b (may show whether command 5 took effect)',
   ]);
 });
 

@@ -283,7 +283,9 @@ describe('a remedy comes with a warning', () => {
         `kubernetes; apply web replicas=2; ana: get deployment web; ${steps}; ana: replace web image=v2 @cp1`,
         'get deployment web',
       ).remedies;
-    expect(follow('bo: apply web image=v3')).toMatchObject([{ value: '2 v2', caveat: 'skips the version check' }]);
+    expect(follow('bo: apply web image=v3')).toMatchObject([
+      { value: '2 v2', caveat: 'skips the version check; overwrites web=2 v3, which another client wrote' },
+    ]);
     expect(follow('bo: apply web image=v3; crash cp1')).toEqual([]);
     expect(follow('crash cp1')).toEqual([{ command: 'restart; ana: replace web image=v2 @cp1', value: '2 v2' }]);
   });

@@ -19,7 +19,7 @@ import {
   onReplicationResponse,
   onReplicationRetry,
 } from './replicator.ts';
-import { EMPTY_TREE } from './revision-tree.ts';
+import { EMPTY_TREE, type RevId, revisionStatus } from './revision-tree.ts';
 import {
   type CouchConfig,
   type CouchEffects,
@@ -43,6 +43,7 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
     const docs = new SharedMap(env.disk.records);
     const state: CouchState = {
       docs,
+      recovered: env.disk.length,
       replications: new Map(),
       jobs: new Map(),
       workers: new Map(),
@@ -150,7 +151,8 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
 
 function readLocally(env: CouchEnv, { docs }: CouchState, effects: CouchEffects, call: OpId, key: string): void {
   const tree = docs.get(key) ?? EMPTY_TREE;
-  effects.read?.(call);
+  // The reply waits for any flush, so it also has the revisions that are only stored so far.
+  effects.read?.(call, { stateOf: (id: RevId) => revisionStatus(tree, id) });
   explainRead(env, effects, key, tree);
   effects.reply(call, readWinningRevision(tree));
 }

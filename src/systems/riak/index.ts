@@ -83,8 +83,10 @@ export const riak: System = {
       part instanceof DottedCrdt ? [{ value: crdtValueOf(part) }, ...siblingsOf(part)] : decodeCart(part),
   },
   configure,
-  inspect: (machine, config, _all, _nowUs, filter) =>
-    inspectQuorumNode(machine, 'riak', filter, (object: DottedCrdt) => toValueView(object, config as RiakConfig)),
+  inspect: (machine, config, _all, nowUs, filter) =>
+    inspectQuorumNode(machine, 'riak', nowUs, filter, (object: DottedCrdt) =>
+      toValueView(object, config as RiakConfig),
+    ),
   probeCopy,
   keepsConcurrentWrites: (config) => (config as RiakConfig).allowMult,
   replicationFactor: (config) => (config as RiakConfig).n,

@@ -1,6 +1,12 @@
 import { NO_OP, type OpId } from '../../core/ids.ts';
 import { type AppliedWrites, createLogReplayer } from '../../protocols/applied-writes.ts';
-import { applyTxn, type DataTree, emptyDataTree } from '../../protocols/zookeeper/data-tree.ts';
+import {
+  applyTxn,
+  clientOfSession,
+  type DataTree,
+  emptyDataTree,
+  NO_SESSION,
+} from '../../protocols/zookeeper/data-tree.ts';
 import type { LoggedWrite, ZkTxn } from '../../protocols/zookeeper/transaction.ts';
 import type { ZkState } from '../../protocols/zookeeper/types.ts';
 import type { CopyState } from '../../sim/copy-state.ts';
@@ -33,6 +39,19 @@ export function probeCopy(
   const { state, writes } = replayLog(disk, log, applied);
   const isQueued = state.lockQueues.get(key)?.some(({ call }) => call === op) === true;
   return isQueued ? 'stored' : writes.stateOf(op);
+}
+
+/** A `set` supersedes the value of an ephemeral znode, but leaves its owner. */
+export function hasLostLock(machine: Machine, key: string, version: unknown, config: object): boolean {
+  if (probeCopy(machine, key, version, config, true) !== 'superseded') return false;
+  const { memory, disk } = machine.process('zookeeper');
+  const log = disk.records as readonly ZkTxn[];
+  const { change } = log[(version as LoggedWrite).position - 1] as ZkTxn;
+  const isEphemeral = change.kind === 'lock' || (change.kind === 'create' && change.ephemeral);
+  if (!isEphemeral) return false;
+
+  const { state } = replayLog(disk, log, (memory as ZkState | undefined)?.applied ?? log.length);
+  return clientOfSession(state.nodes.get(key)?.owner ?? NO_SESSION) !== clientOfSession(change.session);
 }
 
 const replayLog = createLogReplayer<ZkTxn, DataTree>(emptyDataTree, (tree, writes, txn, position) => {

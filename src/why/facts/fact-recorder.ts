@@ -3,7 +3,7 @@ import type { MachineId, OpId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import type { CopyState, ReadSource } from '../../sim/copy-state.ts';
 import type { Machine } from '../../sim/entities.ts';
-import { TRACE_FAULT, TRACE_REASON, type Trace } from '../../sim/trace.ts';
+import { TRACE_FAULT, TRACE_FLUSH_DONE, TRACE_REASON, type Trace } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
 import type { System } from '../../systems/system.ts';
 import { Leadership } from './leadership.ts';
@@ -110,6 +110,8 @@ export class FactRecorder {
     const faultRows: number[] = [];
     for (let row = first; row <= trace.length; row++) {
       if (trace.kind(row) === TRACE_FAULT) faultRows.push(row);
+      // Without a log to apply, the end of a flush may itself make a write supersede another.
+      if (trace.kind(row) === TRACE_FLUSH_DONE && !this.hasLog) occasion = 'traced';
       if (trace.kind(row) === TRACE_REASON) {
         occasion = 'traced';
         if (trace.op(row) === this.explainedOp) this.probeDecision(world, trace, row);

@@ -68,14 +68,15 @@ export function buildApiRequest(effects: KubectlEffects, task: KubectlTask): Api
         key: name === '' ? task.resource : key,
         rv: isGet ? request.rv : undefined,
         isShown: isGet,
+        isLookup: !isGet,
       };
     }
     case 'check-service':
-      return { verb: 'get', key: `services/${name}` };
+      return { verb: 'get', key: `services/${name}`, isLookup: true };
     case 'create-service':
       return { verb: 'put', key: `services/${name}`, object: { ip: clusterIpOf(name) }, rv: 0 };
     case 'list-pods':
-      return { verb: 'get', key: 'pods' };
+      return { verb: 'get', key: 'pods', isLookup: true };
     case 'evict':
       return { verb: 'delete', key: task.podsToEvict[0]?.key ?? '', force: request.force };
     case 'watch':
