@@ -168,8 +168,15 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
     // This stage of a roll ends even if no DataNode is reachable, because the server then aborts.
     if (wal?.stage === 'create' && wal.online) return 'a new WAL file';
 
+    // A restarted server registers with ZooKeeper, and then gets the assignment from the master.
+    if (assignment === undefined) {
+      const needed = [...env.machinesRunning('zookeeper'), hostOfProcess(env, 'master')];
+      const canStart = needed.every((node) => reach(node) && needed.every((other) => reach(node, other)));
+      return canStart ? 'the start of a region server' : undefined;
+    }
+
     // Unless the owner can reach HDFS, the master and ZooKeeper, the region may never make progress.
-    const owner = assignment?.at ?? NO_MACHINE;
+    const owner = assignment.at;
     if (owner === NO_MACHINE || !reach(owner)) return undefined;
     const ownerReaches = (process: string): boolean => env.machinesRunning(process).some((node) => reach(node, owner));
     if (!['namenode', 'datanode', 'master', 'zookeeper'].every(ownerReaches)) return undefined;
