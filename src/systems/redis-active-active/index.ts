@@ -51,6 +51,8 @@ export const redisActiveActive: System = {
     { model: 'read-your-writes', with: '', unless: 'powerloss', requiresStickyClients: true },
     { model: 'monotonic-reads', with: '', unless: 'powerloss skew drift', requiresStickyClients: true },
   ],
+  guaranteeException:
+    'A delete is an exception to monotonic reads. It removes only the writes that its instance has received, so a concurrent write that one of them had hidden can show again.',
   rules: [
     ...Object.values(rules),
     ...Object.values(crdtMergeExplanations),
