@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe } from 'vitest';
+import type { Operation } from '../../../src/history/operation.ts';
 import type { ResultRecord } from '../../../src/view/view-model.ts';
 import {
   type Level,
@@ -17,16 +18,28 @@ import {
   summarize,
 } from '../isolation/run-schedule.ts';
 import { anySchedule, KEYS, type Rows, type Transaction } from '../isolation/schedule.ts';
-import type { Workload } from './clients.ts';
+import { isDelete, type Workload } from './clients.ts';
 import { testInScenarios } from './law.ts';
 import type { Run } from './run.ts';
 
 // What an SQL transaction guarantees, whatever faults hit it.
 
-/** A transaction writes two new keys. Only its commit runs in the background, so that is what the faults hit. */
-const twoKeys: Workload = (run, client) => {
+const writesOf = ({ parts = [] }: Operation): readonly Operation[] => parts.filter(({ effect }) => effect === 'write');
+
+/** The keys that a transaction has tried to delete. */
+const listDoomedKeys = (run: Run): readonly string[] =>
+  run.script.flatMap((line) => line.match(/: delete (\w+)/)?.[1] ?? []);
+
+/**
+ * A transaction writes two new keys, and may delete one that another has committed. Only its commit runs in the
+ * background, so that is what the faults hit.
+ */
+const twoKeys: Workload = (run, client, history) => {
   const pair = run.session.commands;
   const statements = ['begin', `set left${pair} 1`, `set right${pair} 1`];
+  const committed = history.findLast((op) => op.status === 'ok' && writesOf(op).length > 0);
+  const old = committed && writesOf(committed)[0].key;
+  if (old !== undefined && run.chance(50) && !listDoomedKeys(run).includes(old)) statements.push(`delete ${old}`);
   const isReady = statements.every((line) => run.request(`${client}: ${line} @a timeout=5ms`)?.outcome === 'ok');
   return isReady ? 'commit @a' : 'rollback @a';
 };
@@ -34,9 +47,11 @@ const twoKeys: Workload = (run, client) => {
 function commitsAtomically(run: Run): boolean {
   run.assertConverged();
   const stored = new Set(run.nodes[0].values.map(({ key }) => key));
-  for (const { id, parts = [], status } of run.operations) {
-    const writes = parts.filter(({ effect }) => effect === 'write');
-    const kept = writes.filter(({ key }) => stored.has(key)).length;
+  const doomed = listDoomedKeys(run);
+  for (const transaction of run.operations) {
+    const { id, status } = transaction;
+    const writes = writesOf(transaction).filter((write) => isDelete(write) || !doomed.includes(write.key));
+    const kept = writes.filter((write) => stored.has(write.key) !== isDelete(write)).length;
     const allowed = { ok: [writes.length], fail: [0], unknown: [0, writes.length] }[status];
     if (!allowed.includes(kept)) run.fail(`transaction ${id} ended as ${status}, and ${kept} of its writes remain`);
   }
