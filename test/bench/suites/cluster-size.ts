@@ -3,8 +3,18 @@ import '../../harness/systems.ts';
 import { findSystem } from '../../../src/systems/index.ts';
 import { timeBaselineLoop } from '../baseline.ts';
 import { BenchmarkCluster } from '../cluster.ts';
-import { type Benchmark, formatNumber, type Metric, measureCpuNs, median, ratios, runInterleaved } from '../measure.ts';
+import {
+  type Benchmark,
+  compareTimes,
+  formatNumber,
+  type Metric,
+  measureCpuNs,
+  median,
+  ratios,
+  runInterleaved,
+} from '../measure.ts';
 import { BENCHMARK_SYSTEM_OPTIONS } from './event-throughput.ts';
+import { measureProgram } from './script-length.ts';
 
 const SIZES = [3, 30, 300] as const;
 const EVENTS_PER_ROUND = 60_000;
@@ -51,13 +61,23 @@ function measureSystem(name: string): readonly Metric[] {
   ];
 }
 
+/** Each client writes once. The times are those of whole processes. */
+function measureClients(): Metric {
+  const measureMs = (clients: number): number => {
+    const writes = Array.from({ length: clients }, (_, i) => `c${i}: set x ${i}\n`);
+    return 1000 * measureProgram(['run', '-'], `use etcd\n${writes.join('')}`).seconds;
+  };
+  const ms = runInterleaved(3, { many: () => measureMs(1000), few: () => measureMs(100) }, 0);
+  return compareTimes('etcd: a script with 1,000 named clients / 100', ms.many, ms.few, 20);
+}
+
 /**
  * Checks that the cost per event is independent of cluster size, relative to a baseline loop with
  * the same queue depth.
  */
 export const clusterSizeBenchmark: Benchmark = {
   name: 'scale',
-  title: 'Time per event / baseline loop, by cluster size, with eight clients',
-  run: () => SYSTEMS.flatMap(measureSystem),
-  headline: () => measureSystem('cassandra'),
+  title: 'Time per event / baseline loop, by cluster size, with eight clients; time by number of clients',
+  run: () => [...SYSTEMS.flatMap(measureSystem), measureClients()],
+  headline: () => [...measureSystem('cassandra'), measureClients()],
 };
