@@ -7,6 +7,7 @@ export const EXIT_CODE = {
   internalError: 70,
   hangUp: 129,
   interrupted: 130,
+  closedPipe: 141,
   terminated: 143,
 } as const;
 

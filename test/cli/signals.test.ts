@@ -102,6 +102,24 @@ describe('a closed pipe', () => {
     child.closeStdout();
     // Standard input stays open, so only the broken pipe can end the program.
     child.write('read x\n'.repeat(2000));
-    expect(await child.ended).toMatchObject({ stderr: '', code: 0 });
+    expect(await child.ended).toMatchObject({ stderr: '', code: 141 });
+  });
+
+  const staleReads = Array.from({ length: 3000 }, (_, key) =>
+    [1, null].map((value, i) =>
+      JSON.stringify({ f: i ? 'read' : 'write', key, value, call: 2 * i, return: 2 * i + 1 }),
+    ),
+  );
+  it.each([
+    ['a script that would fail later', 141, ['run'], `set x 1\n${'read x\n'.repeat(3000)}expect 2\n`],
+    ['a script that has failed', 1, ['run'], `set x 1; expect fail\n${'read x\n'.repeat(3000)}`],
+    ['an invalid history', 1, ['check', '--json'], staleReads.flat().join('\n')],
+    ['help', 0, ['run', '--help'], undefined],
+    ['a list', 0, ['lab'], undefined],
+  ])('ends %s with the exit code %i', async (_, code, args, input) => {
+    const child = workspace.start(input === undefined ? args : [...args, workspace.writeFile('input', input)]);
+    if (args[0] === 'run' && input !== undefined) await child.waitForOutput('x=1');
+    child.closeStdout();
+    expect((await child.ended).code).toBe(code);
   });
 });
