@@ -25,7 +25,7 @@ test('commands appear with their results, and speaker notes do not appear', () =
 test('character references and escapes put no control character in the text', () => {
   const references = '&#27;]0;T&#7; &#x202e;abc';
   const prose = `## ${references}\n\n${references} [link](https://example.org/&#27;) ![${references}](a.png)\n`;
-  const { html } = render(prose + fence('cap', 'set x "\\u001b\\u202e"', 'read x'));
+  const { html } = render(prose + fence('cap', 'set x "\\u001b\\u202e"', 'read x', 'state a'));
   expect(html).toContain('<p>·]0;T· ·abc');
   expect(html).not.toMatch(/[^\P{Cc}\n]|\u202e/u);
 });
