@@ -1,5 +1,5 @@
 import { checkCollectionConvergence } from './convergence/collections.ts';
-import { checkCounterConvergence, VALID_WITHIN_BOUNDS } from './convergence/counters.ts';
+import { checkCounterConvergence } from './convergence/counters.ts';
 import { type FinalKeyState, finalKeyStates } from './convergence/final-reads.ts';
 import { checkRegisterConvergence } from './convergence/registers.ts';
 import { type ConsistencyModel, combineKeyFindings, type Finding, type KeyFinding } from './model.ts';
@@ -20,7 +20,7 @@ import { keysWithStringAppends } from './shared/string-appends.ts';
  *   or two final reads of different values, neither of them pending. For a key with string appends:
  *   two final reads differ and U is empty.
  * - Counters. Invalid: two final reads differ and U is empty, or a final read is not the sum of D
- *   and a subset of U. With more than 4096 distinct sums, only the minimum and maximum are checked.
+ *   and a subset of U. With more than 4096 distinct sums, the result may be undecided.
  * - Sets and lists. Invalid: a final read contains an element that no update in D or U added; a
  *   final read lacks an element that D added and neither D nor U removes; or two final reads differ
  *   (as sets, or for lists as sequences) after ignoring the elements that U touches.
@@ -48,7 +48,6 @@ export const convergence: ConsistencyModel = {
     }
     const verdict = combineKeyFindings(findings);
     if (verdict.valid !== true) return verdict;
-    if (findings.some(({ limit }) => limit !== undefined)) return { ...verdict, ...VALID_WITHIN_BOUNDS };
     if (findings.some(({ reason }) => reason === undefined)) return verdict;
     return { ...verdict, reason: 'there is nothing to compare: no read began after all writes had ended' };
 

@@ -99,9 +99,8 @@ function addUnreflectedUpdates(
 ): void {
   const { from, rows } = groupRowsByKey(columns);
   for (const [k, type] of types.entries()) {
-    // Unless it met a limit, a valid key has a reason only if there were no final reads to compare.
-    const finding = verdict.keys?.[k];
-    const lacksFinalReads = finding?.reason !== undefined && finding.limit === undefined;
+    // A valid key has a reason only if there were no final reads to compare.
+    const lacksFinalReads = verdict.keys?.[k].reason !== undefined;
     if (lacksFinalReads) continue;
 
     const reason = findUnreflectedUpdate(columns, Array.from(rows.subarray(from[k], from[k + 1])), type.name);

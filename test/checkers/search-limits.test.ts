@@ -183,24 +183,33 @@ it('names the limit on vector clocks, which more steps do not raise', () => {
   });
 });
 
-it('says so if a counter had too many possible sums for an exact check of convergence', () => {
+it('is undecided if a counter has too many possible sums for an exact check of convergence', () => {
   const oddRead = (count: number): object[] => [
     ...times(count, (i) => op(i, 'add', 2 << i, i, null)),
     ...afterwards('read', [1]),
   ];
   expect(check('convergence', oddRead(12)).valid).toBe(false);
   expect(check('convergence', oddRead(13))).toMatchObject({
-    valid: true,
+    valid: 'undecided',
     reason: expect.stringContaining('(4096 possible sums)'),
   });
 });
 
-it('keeps that caveat in the summary of `check all`', async () => {
+it.each([
+  ['even amounts', times(13, (i) => 2 << i), 7, 'undecided'],
+  ['even amounts', times(13, (i) => 2 << i), 6, true],
+  ['even amounts', times(13, (i) => 2 << i), 20_000, false],
+  ['both signs', times(14, (i) => (-2) ** i), -77, true],
+  ['small amounts', times(2000, (i) => 1 + (i % 5)), 4321, true],
+])('accepts only a sum that it has found, beyond that limit: %s, case %#', (_, amounts, sum, valid) => {
+  const increments = amounts.map((amount, i) => op(1000 + i, 'add', amount, 0, null));
+  expect(check('convergence', [...increments, ...afterwards('read', [sum])]).valid).toBe(valid);
+});
+
+it('gives a session the exact verdict beyond that limit', async () => {
   const increments = Array.from({ length: 13 }, (_, i) => `add n ${2 << i} @a`).join('; ');
   const { text } = (await cluster()).run(`use cassandra; cut a -> you; ${increments}; heal; read n; check all`);
-  expect(text.replace(/\s+/g, ' ')).toContain(
-    'convergence: 14 operations; the search reached its size limit (4096 possible sums)',
-  );
+  expect(text.replace(/\s+/g, ' ')).toMatch(/✓ valid [^✓✗?]*convergence[^✓✗?;]*: 14 operations$/);
 });
 
 it.each([DEFAULT_STEP_BUDGET, 3e9, 2 ** 32])('finds a version order with a budget of %i steps', (steps) => {
