@@ -53,6 +53,8 @@ export interface ClusterOperation extends Pick<ResultRow, 'n' | 'kind' | 'at' | 
   readonly compared?: boolean;
   /** In a history with transactions: the operation's reads and writes. */
   readonly ops?: readonly (readonly [f: 'r' | 'w', key: string, value: StoredValue])[];
+  /** What else it knew about a key's value, after the first `position` of its `ops`. */
+  readonly constraints?: readonly (readonly [position: number, f: 'is' | 'is-not', key: string, value: StoredValue])[];
   /** True if a read returned concurrent values, which `check` refuses. */
   readonly siblings?: true;
 }

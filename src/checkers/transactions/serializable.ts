@@ -1,5 +1,6 @@
 import type { ConsistencyModel } from '../model.ts';
 import { checkSerializability } from './check.ts';
+import { withConstraints } from './constraints.ts';
 
 const source =
   "Kingsbury & Alvaro, Elle, PVLDB 14(3), 2020, sections 4 to 6; the cycles are from Adya, Liskov & O'Neil, " +
@@ -19,7 +20,7 @@ export const strictSerializable: ConsistencyModel = {
   source,
   implies: ['serializable', 'strong-session-serializable'],
   dataTypes: ['list-append', 'rw-register'],
-  check: (recorded, options) => checkSerializability(recorded, options, true),
+  check: withConstraints((recorded, options) => checkSerializability(recorded, options, true)),
 };
 
 /** Like `strictSerializable`, but the order need not respect real time. */
@@ -30,5 +31,5 @@ export const serializable: ConsistencyModel = {
   source,
   implies: ['snapshot-isolation'],
   dataTypes: ['list-append', 'rw-register'],
-  check: (recorded, options) => checkSerializability(recorded, options, false),
+  check: withConstraints((recorded, options) => checkSerializability(recorded, options, false)),
 };

@@ -30,7 +30,8 @@ const VALUE = 3;
 const KEY = 4;
 const TIME = 5;
 const COMPARED = 6;
-const FIELDS = ['type', 'process', 'f', 'value', 'key', 'time', 'compared'].map((name) =>
+const CONSTRAINTS = 7;
+const FIELDS = ['type', 'process', 'f', 'value', 'key', 'time', 'compared', 'constraints'].map((name) =>
   Uint8Array.from(`:${name}`, (c) => c.charCodeAt(0)),
 );
 /**
@@ -244,6 +245,8 @@ export class EdnHistoryParser {
         return this.events.readTime();
       case COMPARED:
         return this.events.readCompared();
+      case CONSTRAINTS:
+        return this.events.readConstraints();
       default:
         return this.edn.skip();
     }

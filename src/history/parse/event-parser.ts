@@ -89,6 +89,7 @@ export class EventParser {
   private atUs = Number.NaN;
   /** True if the event is a `cas` that found an unexpected value. */
   casMismatch = false;
+  private constraints = NO_VALUE;
 
   // What earlier events have shown.
 
@@ -144,6 +145,7 @@ export class EventParser {
     this.fields.beginRecord();
     this.atUs = Number.NaN;
     this.casMismatch = false;
+    this.constraints = NO_VALUE;
     this.line = this.cursor.line;
   }
 
@@ -250,6 +252,12 @@ export class EventParser {
     return outcomeOf(code);
   }
 
+  /** Reads a transaction's `constraints`, which are our extension too. */
+  readConstraints(): number {
+    this.constraints = this.parser.readCode();
+    return outcomeOf(this.constraints);
+  }
+
   /** Like `finishEvent`, for a caller that has itself parsed the fields other than the value. */
   finishEventWith(type: string, process: number, f: string, from: number, casMismatch: boolean): number {
     this.type = EVENT_TYPES.indexOf(type);
@@ -345,6 +353,7 @@ export class EventParser {
       );
     }
 
+    if (builder.effectOf(open) === TXN && this.constraints !== NO_VALUE) builder.setConstraints(open, this.constraints);
     const isFailedCas = status === FAIL && builder.effectOf(open) === CAS;
     if (isFailedCas) this.fields.observe('compared', this.casMismatch);
     return this.complete(open, isFailedCas && this.casMismatch ? CAS_MISMATCH : status, fail);
@@ -584,6 +593,7 @@ export class EventParser {
     if (values.key !== NONE) builder.keysInValues = true;
     const process = this.process === NONE ? parser.dictionary.ofPrinted(`the one on line ${line}`) : this.process;
     const key = this.hasKey ? this.key : values.key;
-    return { process, effect, key, value: values.value, expected: values.expected, line, micro: values.micro };
+    const expected = effect === TXN ? this.constraints : values.expected;
+    return { process, effect, key, value: values.value, expected, line, micro: values.micro };
   }
 }

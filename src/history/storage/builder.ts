@@ -276,6 +276,10 @@ export class HistoryBuilder {
     if (this.effect[row] === READ && this.dictionary.isCollection(value)) this.collections = true;
   }
 
+  setConstraints(row: number, code: number): void {
+    this.expected[row] = code;
+  }
+
   /** Completes the open operation in `row`. An unknown outcome leaves it without a return. */
   complete(row: number, status: number): void {
     const process = this.origins.get(this.process[row]) || this.process[row];

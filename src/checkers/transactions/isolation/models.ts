@@ -1,4 +1,5 @@
 import type { ConsistencyModel } from '../../model.ts';
+import { withConstraints } from '../constraints.ts';
 import { checkIsolationLevel, type IsolationLevel } from './check-level.ts';
 
 // Each level forbids the anomalies that Elle's consistency_model.clj lists for it.
@@ -10,7 +11,7 @@ function isolationModel(level: IsolationLevel, info: Omit<ConsistencyModel, 'dat
     ...info,
     source: `${info.source}; as interpreted by Elle`,
     dataTypes: ['list-append', 'rw-register'],
-    check: (recorded, options) => checkIsolationLevel(recorded, options, level),
+    check: withConstraints((recorded, options) => checkIsolationLevel(recorded, options, level)),
   };
 }
 

@@ -1,0 +1,84 @@
+import { expect, it } from 'vitest';
+import { findModel } from '../../src/checkers/index.ts';
+import { checkSessionHistorySync } from '../../src/commands/check/session-history.ts';
+import { formatJsonRow } from '../../src/frontends/run/jsonl.ts';
+import { formatEdnHistory, formatJsonHistory } from '../../src/history/serialize.ts';
+import { check } from '../../src/library/index.ts';
+import { executeVerbatim, openSeededSession } from '../harness/session-scripts.ts';
+import { runJobToCompletion } from '../harness/transcripts.ts';
+
+// A SQL script has one verdict, in its own `check`, in its rows and in both exports.
+
+const LEVELS = ['strict-serializable', 'serializable', 'snapshot-isolation', 'read-committed', 'read-uncommitted'];
+
+function run(script) {
+  const session = openSeededSession('rdbms', 1);
+  const replies = executeVerbatim(session, script);
+  const own = LEVELS.map((level) => checkSessionHistorySync(session.state, { model: findModel(level) }).valid);
+  const json = formatJsonHistory(session.operations(), () => 'a').join('\n');
+  const edn = formatEdnHistory(session.operations()).join('\n');
+  const rows = [...replies, runJobToCompletion(session.close())].flatMap((reply) => reply.rows);
+  return { own, json, edn, rows: rows.map((row) => formatJsonRow(row, undefined)).join('\n') };
+}
+
+const UNTRACKED_CAS =
+  'use rdbms isolation=serializable; set x 0; set y 0; ana: begin; ana: read y; bo: begin; bo: cas x none 5; ' +
+  'ana: delete x; ana: commit; bo: set y 1; bo: commit';
+const RECREATED_ROW = 'set x 0; begin; read x; ben: delete x; add x 2; commit; read x';
+const FAILOVER = 'use postgresql; begin; read y; commit; partition a; set x 1 @a; promote b';
+
+it.each([
+  // A delete of no row.
+  ['use rdbms isolation=repeatable-read; begin; read x; ben: set x 1; delete x; commit; read x', LEVELS[0]],
+  ['use mysql; begin; delete x; ben: set y 1; commit; read x', LEVELS[0]],
+  ['set x 1; begin; delete x; commit; read x', LEVELS[0]],
+  [`${FAILOVER}; delete x @b`, 'serializable'],
+  // An unsent commit or rollback.
+  ['use postgresql a b; set x 1; begin; commit @b & set x 2; rollback; read x', LEVELS[0]],
+  ['use mysql a b; set x 1; begin; rollback @b & commit @b & set x 2; rollback; read x', LEVELS[0]],
+  ['use mysql a b; set x 1; begin; set x 2; commit @b & begin; rollback; read x', LEVELS[0]],
+  // A failed comparison.
+  [UNTRACKED_CAS, 'serializable'],
+  ['set x 0; begin; cas x none 5; set y 1; commit; read y', LEVELS[0]],
+  ['set x 0; begin; cas x 1 2; set x 1; cas x 0 2; commit; cas x 0 2', LEVELS[0]],
+  ['set x 0; begin; read x; ben: set x 1; cas x 0 2; commit', 'read-committed'],
+  ['set x 0; begin; read x; ben: set x 1; cas x 0 2; rollback', LEVELS[0]],
+  [`${FAILOVER}; cas x 1 2 @b`, 'serializable'],
+  [`${FAILOVER}; begin @b; cas x 1 2; rollback`, LEVELS[0]],
+  // 0, no value, and other spellings of a count.
+  [RECREATED_ROW, 'serializable'],
+  ['set x 0; begin; add x 2; commit; read x', LEVELS[0]],
+  ['read n; set n 0; begin; add n 1; commit', LEVELS[0]],
+  ['set n 1; begin; add n -1; read n; delete n; read n; add n 1; commit', LEVELS[0]],
+  ['set n 05; begin; cas n 5 6; add n 1; commit', LEVELS[0]],
+  ['use mysql; set n 2e3; begin; add n 1; commit', LEVELS[0]],
+  ['use postgresql; set n 0; begin; add n 1; commit; partition you; read n timeout=1s', LEVELS[0]],
+  ['use postgresql; set n 0; begin; add n 1; commit; partition you; read n &', LEVELS[0]],
+])('%s is at most %s', (script, strongest) => {
+  const { own, json, edn, rows } = run(script);
+  const expected = LEVELS.map((_, i) => i >= LEVELS.indexOf(strongest));
+  expect(own).toEqual(expected);
+  // Rows do not say what an increment has left.
+  for (const text of script.includes('add ') ? [json, edn] : [json, edn, rows])
+    expect(check(text, { models: LEVELS }).models.map(({ valid }) => valid)).toEqual(expected);
+});
+
+it.each([
+  [UNTRACKED_CAS, ['x', 'y'], '#4 found that x was not nil'],
+  [RECREATED_ROW, ['x'], '#1 wrote 0 to x; #2 read 0 from x; #3 wrote nil to x'],
+])('explains a violation by its constraints, and counts only real keys: %s', (script, keys, facts) => {
+  const report = check(run(script).edn);
+  expect(report.keys).toEqual(keys);
+  expect(report.models[0].reason).toBe(`no-order: no permitted order explains the results of #1, #2, #3, #4; ${facts}`);
+});
+
+it('keeps the verdict of a long history that has one failed comparison', () => {
+  const round = (i) => `ana: begin; bo: begin; ana: set x ${i + 1}; bo: read x; ana: commit; bo: commit`;
+  const rounds = Array.from({ length: 30 }, (_, i) => round(i));
+  expect(run(['set x 0; cas x none 1', ...rounds].join('; ')).own).toEqual(LEVELS.map(() => true));
+});
+
+it("ignores another tool's constraints", () => {
+  const write = '{:process 0, :type :ok, :f :txn, :value [[:w "x" 1]], :constraints [:unique [1 2 3 4]]}';
+  expect(check(write).valid).toBe(true);
+});
