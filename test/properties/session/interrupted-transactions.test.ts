@@ -45,9 +45,6 @@ const anyRowStatement = fc
   )
   .map(([words, key, value]) => words.replace('#', key).replace('$', value));
 
-/** A known false verdict: after `commit @b &`, the next statement is recorded outside its transaction. */
-const isUnsentEndInBackground = (line) => /(commit|rollback) @b.* &$/.test(line);
-
 function anyStatement(clients, hasNodeB) {
   return fc
     .tuple(
@@ -62,8 +59,7 @@ function anyStatement(clients, hasNodeB) {
       weighted([3, fc.constant('')], [1, fc.constant(' timeout=1s')]),
       weighted([3, fc.constant('')], [1, fc.constant(' &')]),
     )
-    .map(([client, ...words]) => `${client}: ${words.join('')}`)
-    .filter((line) => !isUnsentEndInBackground(line));
+    .map(([client, ...words]) => `${client}: ${words.join('')}`);
 }
 
 /** The second statement is issued before the client learns the result of the first. */
@@ -103,14 +99,6 @@ function anyScene({ system, levels, hasNodeB }) {
     }));
 }
 
-/** A known false verdict: a `delete` of a row that the snapshot hides changes nothing, but is recorded as a write. */
-function deletesHiddenRow(results, { readsSnapshot }) {
-  const mayBeHidden = ({ key, txn }) =>
-    results.some((other) => other.key === key && other.txn !== txn && ['set', 'add'].includes(other.kind));
-  const foundNoRow = ({ note, txn }) => note === 'DELETE 0' && txn !== undefined;
-  return readsSnapshot && results.filter(foundNoRow).some(mayBeHidden);
-}
-
 const holds = (session, assertion) => executeVerbatim(session, `expect ${assertion}`).at(-1).rows.at(-1).held;
 
 /** A later write could hide a false loss, so this looks after every line. Returns what the scene exercised. */
@@ -126,7 +114,6 @@ function expectNoFalseVerdict({ level, lines }) {
     expect(refused, message).toEqual([]);
 
     const results = listResults();
-    if (deletesHiddenRow(results, level)) return ['excluded'];
 
     // A snapshot can be truly stale.
     const falselyStale = results.filter(({ stale, txn }) => stale && (txn === undefined || !level.readsSnapshot));
@@ -178,7 +165,6 @@ it.each(SERVERS)('statements and faults in any order give no false verdict on $s
   const shareOf = (feature) => seen.filter((name) => name === feature).length / numRuns;
   for (const feature of ['committed', 'aborted', 'brokenConnection', 'unsentStatement', 'unknownOutcome'])
     expect(shareOf(feature), feature).toBeGreaterThan(0.05);
-  expect(shareOf('excluded')).toBeLessThan(0.05);
 });
 
 // What `why` says about a statement that timed out is true, and its advice applies no change twice. In these scenes
