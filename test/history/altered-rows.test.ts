@@ -41,8 +41,16 @@ it('does not take an unsent commit to have ended its transaction', () => {
     'use mysql; set x 0; ana: begin; ana: set x 1; bo: begin; bo: set y 1; bo: set x 2 & bo: commit; ' +
       'wait 60s; bo: begin; ana: commit; read y',
   );
-  expect(() => checkRows(rows)).toThrow('the rows do not say whether this failure aborted its transaction');
+  expect(checkRows(rows).valid).toBe(true);
+  expect(checkRows(withLast(rows, { value: null })).valid).toBe(false);
+  const flattened = rows.map((row) => (row.history?.commits ? { ...row, history: null, 'history.commits': 1 } : row));
+  expect(checkRows(flattened).valid).toBe(true);
   expect(checkRows(rowsOf('use postgresql; begin; set x 1 & commit; wait 1s; commit; read x')).valid).toBe(true);
+});
+
+it('does not say that a begin has committed a transaction which was aborted meanwhile', () => {
+  const rows = rowsOf('use mysql; begin; set x 1; crash a; restart a; wait 2s; set y 1 & begin; ben: read x');
+  expect(rows.filter(({ history }) => history !== undefined)).toEqual([]);
 });
 
 it('is undecided about a failed `cas x none` in the rows of 1.2.5', () => {
@@ -97,7 +105,7 @@ it('reads 0 as false in the rows of a Riak map', () => {
 it('notes the first failed expectation, and nothing else that has not held', () => {
   expect(checkRows(rowsOf('set x 1; expect ok; expect fail; expect unknown'))).toMatchObject({
     valid: true,
-    notes: ['the script failed: the expectation on line 3 is the first that did not hold'],
+    notes: ['the script failed: `expect fail` did not hold (row on line 3)'],
   });
   expect(checkRows(rowsOf('set x 1; expect ok')).notes).toEqual([]);
   expect(checkRows(withLast(rowsOf('set x 1'), { held: false })).notes).toEqual([]);
