@@ -26,6 +26,8 @@ const UNTRACKED_CAS =
   'ana: delete x; ana: commit; bo: set y 1; bo: commit';
 const RECREATED_ROW = 'set x 0; begin; read x; ben: delete x; add x 2; commit; read x';
 const FAILOVER = 'use postgresql; begin; read y; commit; partition a; set x 1 @a; promote b';
+const LAGGING = 'use postgresql; begin; set x 5; commit; settle; partition c; set x 7';
+const UNANSWERED = 'bo: read y; delay a -> bo 5s; bo: add x 1 timeout=1s';
 
 it.each([
   // A delete of no row.
@@ -54,6 +56,13 @@ it.each([
   ['use mysql; set n 2e3; begin; add n 1; commit', LEVELS[0]],
   ['use postgresql; set n 0; begin; add n 1; commit; partition you; read n timeout=1s', LEVELS[0]],
   ['use postgresql; set n 0; begin; add n 1; commit; partition you; read n &', LEVELS[0]],
+  // An increment with an unknown outcome excuses only the reads that may have seen it.
+  [`${LAGGING}; read x@c; ${UNANSWERED}`, 'serializable'],
+  [`${LAGGING}; read x@c; bo: read y; delay a -> bo 5s; bo: add x -2 timeout=1s`, 'serializable'],
+  [`${LAGGING}; ${UNANSWERED}; read x@c`, 'serializable'],
+  [`${LAGGING}; ${UNANSWERED}; read x; add x 1; cas x 7 0`, LEVELS[0]],
+  [`${LAGGING}; ${UNANSWERED}; bo: add x -3 timeout=1s; read x`, LEVELS[0]],
+  [`${LAGGING}; delete x; ${UNANSWERED}; read x`, LEVELS[0]],
 ])('%s is at most %s', (script, strongest) => {
   const { own, json, edn, rows } = run(script);
   const expected = LEVELS.map((_, i) => i >= LEVELS.indexOf(strongest));
