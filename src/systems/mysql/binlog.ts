@@ -19,6 +19,8 @@ import type {
 // `state.log` is the binlog on a source, and the relay log (what was received from the source) on a replica. Errant
 // transactions, which a replica has executed but its source has not, are kept beside it in `state.errants`. If b
 // accepts a write after applying 3 transactions, that write has `after: 3`, and a restart replays it after the third.
+// It stays in that list even if it later enters the log, as when b is promoted, so that a restart or a clone rebuilds the
+// rows in the order of execution. Its log entry is then skipped, as MySQL skips a GTID that it has executed.
 
 const ERRANTS_FILE = 'errants';
 
@@ -58,13 +60,28 @@ export const binlog = new LogShipping<BinlogTransaction, MysqlState, MysqlConfig
   // The server passes `synced` to `onBinlogFlushed`, and `safe` to `onCommitWaitOver`.
   onReplicated: (env, _state, effects, { op, level }) =>
     effects.send(env.self, { kind: level === WAIT_LOCAL_FLUSH ? 'synced' : 'safe', call: op }),
-  apply(state, { op, change }, at) {
-    applyTransaction(state, op, change);
+  apply(state, entry, at) {
+    if (!wasExecutedAsErrant(state, entry)) applyTransaction(state, entry.op, entry.change);
     for (const errant of state.errants) if (errant.after === at) applyTransaction(state, errant.op, errant.change);
   },
   isReplayPaused: (state) => state.sqlStopped || findConflictingEvent(state) !== undefined,
   onTruncated: keepAsErrant,
 });
+
+type Commit = Pick<ErrantTransaction, 'op' | 'change'>;
+
+/** The GTID alone is not enough, because a server that has lost its data counts from 1 again. */
+const idOf = ({ op, change }: Commit): string => `${op}:${change.gtid.number}`;
+
+const wasExecutedAsErrant = ({ errants }: MysqlState, commit: Commit): boolean =>
+  errants.some((errant) => errant.op === commit.op && idOf(errant) === idOf(commit));
+
+/** The transactions that are still errant, because they are not in the log. */
+export function unloggedErrants({ errants, log }: MysqlState): readonly ErrantTransaction[] {
+  if (errants.length === 0) return errants;
+  const logged = new Set(log.items.map(idOf));
+  return errants.filter((errant) => !logged.has(idOf(errant)));
+}
 
 /**
  * Turns the entries that a new source lacks into errant transactions, since MySQL does not undo them. If the log is cut
@@ -81,7 +98,7 @@ function keepAsErrant(
   const errants = state.errants.filter((errant) => errant.after <= after);
   for (const [i, { op, change }] of removed.entries()) {
     const oldPosition = after + i + 1;
-    errants.push({ after, op, change });
+    if (!wasExecutedAsErrant(state, { op, change })) errants.push({ after, op, change });
     for (const errant of state.errants) if (errant.after === oldPosition) errants.push({ ...errant, after });
   }
   saveErrantTransactions(env, state, effects, errants);
@@ -123,7 +140,8 @@ export function stopOnApplyError(env: MysqlEnv, state: MysqlState, effects: Mysq
 /** Finds an insert of an existing row, or a change to a missing one, in the next transaction to apply. */
 function findConflictingEvent(state: MysqlState): RowEvent | undefined {
   const next = state.log.at(state.applied);
-  return next?.change.events.find(({ kind, key }) => {
+  if (next === undefined || wasExecutedAsErrant(state, next)) return undefined;
+  return next.change.events.find(({ kind, key }) => {
     const exists = latestRowVersion(state.rows, key).value !== null;
     return kind === 'insert' ? exists : !exists;
   });

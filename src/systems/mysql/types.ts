@@ -130,6 +130,7 @@ export interface MysqlState extends LogShippingState<BinlogTransaction>, SqlStat
   semiSyncActive: boolean;
   ackedCommits: number;
   unackedCommits: number;
+  /** In the order of execution. Some may have entered the log since (see `unloggedErrants`). */
   errants: readonly ErrantTransaction[];
   /** The number of transactions that originated on this server. */
   lastGtidNumber: number;
