@@ -254,7 +254,9 @@ export function nodeOverview(
     ...(commitQuorum && { commitQuorum: { need: commitQuorum.need, of: commitQuorum.of.map((id) => state.name(id)) } }),
     metrics: nodeState.stats,
     values: nodeState.entries.filter((held) => held.hidden !== true),
-    ...(unread.length === 0 ? {} : { unread: unread.map(({ key, value }) => ({ key, value })) }),
+    ...(unread.length === 0
+      ? {}
+      : { unread: unread.map(({ key, value, siblings }) => ({ key, value, ...(siblings && { siblings }) })) }),
     ...(hints.length === 0 ? {} : { hints }),
     ...(node.offsetUs === 0 && node.rate === 1 ? {} : { clock: { offsetUs: node.offsetUs, rate: node.rate } }),
     ...(nodeState.part === undefined ? {} : { part: nodeState.part }),

@@ -298,7 +298,7 @@ export interface NodeOverview {
     readonly fencingToken?: number;
   }[];
   /** Values that are on the node's disk but not yet visible to reads: `pending` in pictures, `unapplied` in JSON. */
-  readonly unread?: readonly { readonly key: string; readonly value: Value }[];
+  readonly unread?: NodeOverview['values'];
   /** Values that a fallback node holds for an unreachable replica. */
   readonly hints?: NodeOverview['values'];
   /** Present if the node's clock is skewed or drifts. */

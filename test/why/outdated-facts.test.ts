@@ -72,3 +72,18 @@ describe('the causes of failure detections', () => {
     expect(why(script)).not.toContain('`crash a`');
   });
 });
+
+it.each(['etcd; cut a c', 'etcd; cut a b', 'mongodb; cut a c; wait 1m', 'zookeeper; cut a c; wait 1m'])(
+  'an election is blamed on the crash that a voter noticed: %s',
+  (start) => {
+    expect(why(`${start}; crash a; wait 30s`)).toContain('Cause: `crash a`');
+  },
+);
+
+it.each(['counter; add x 5; delete x; add x 1', 'set; append x p; delete x; append x q'])(
+  'a Riak CRDT that was deleted before its next update is not said to have survived: %s',
+  (script) => {
+    expect(outputOf(`riak datatype=${script}; play`)).not.toContain('whole value');
+    expect(why(`riak datatype=${script}; why 3 #`)).toContain('(command 4) survived as a sibling of the tombstone');
+  },
+);

@@ -67,3 +67,9 @@ it.each([
   expect(answer).toContain('The value 1 comes from');
   expect(answer).not.toMatch(/b, which had it/);
 });
+
+it('siblings that await a flush are shown as siblings', () => {
+  const start = 'riak; set x 1; slow disk a 2s; ana: set x 2 & wait 100ms';
+  expect(outputOf(`${start}; show`)).toContain('1 | 2 (pending)');
+  expect(outputOf(`${start}; play`)).not.toContain('x = 1, 2');
+});
