@@ -199,9 +199,9 @@ it('says that a level was solved before, goes on with one tap, and lets it be pl
   await solve();
   await visit('plum');
   await visit('pear');
-  await page.getByText('You solved this on an earlier visit').waitFor();
+  await page.getByText('You have already solved this').waitFor();
   await solve();
-  expect(await page.getByText('earlier visit').count()).toBe(0);
+  expect(await page.getByText('already solved').count()).toBe(0);
 
   await visit('plum');
   await visit('pear');
