@@ -10,7 +10,7 @@ import { describeImport, formatExport, importProgress } from '../../src/reader/p
 import { parse, WEEK_1 } from '../harness/edited-lesson.ts';
 
 const chapter = parse(WEEK_1);
-const book = { title: chapter.title, chapters: [chapter] };
+const bookOf = (lesson) => ({ title: lesson.title, chapters: [lesson] });
 
 /** The progress of a reader who has submitted these words one after another. */
 function wrote(words: string) {
@@ -18,7 +18,7 @@ function wrote(words: string) {
   return recordExerciseProgress(EMPTY_PROGRESS, chapter.slug, 'why', { ...EMPTY_EXERCISE_PROGRESS, written });
 }
 
-function importInto(local, other) {
+function importInto(local, other, book = bookOf(chapter)) {
   const file = formatExport(other, book);
   const merged = importProgress(local, file, book, 'writer');
   const texts = exerciseProgress(merged, chapter.slug, 'why').written.answers.map(({ text }) => text);
@@ -35,6 +35,11 @@ it.each(['heron otter', 'ant bee heron otter'])('quotes an imported answer that 
   const { texts, message } = importInto(wrote(words), wrote('walrus'));
   expect(texts[0]).toBe('otter');
   expect(message).toMatch(/Yours stays.*\nwalrus$/);
+});
+
+it('names a question once if its section has the same title', () => {
+  const book = bookOf(parse(WEEK_1.replace('## Essay', '## Reason')));
+  expect(importInto(wrote('walrus'), wrote('heron otter'), book).message).toContain('answer to "Reason". It replaces');
 });
 
 it("takes one's own later file, and nothing from an earlier one", () => {
