@@ -25,6 +25,8 @@ const COMMENTS = [
   '| a |\n| - |\n| b <!-- SECRET --> |',
   '\n<pre>\ntext <!-- SECRET -->\n</pre>\n',
   '\n[//]: # (SECRET)\n',
+  '\n> Quote\n>\n> [//]: # (SECRET)\n',
+  '\n- Item\n\n  [//]: # (SECRET)\n- [//]: # "SECRET"\n',
   '\n[//]: # "SECRET (SECRET)\nSECRET \\"SECRET\\"\n  SECRET"\n',
   "\n[comment]: <>\n  (SECRET 'SECRET'\nSECRET)\n[//]: # 'SECRET\nSECRET'\nShown (too)\n",
 ];
