@@ -299,14 +299,14 @@ describe('convergence', () => {
     ]);
   });
 
-  it('checks exact sums for up to 12 increments with unknown outcomes, and only the range beyond that', () => {
+  it('checks exact sums for up to 12 increments with unknown outcomes, and accepts no impossible one beyond that', () => {
     const twelve = Array.from({ length: 12 }, (_, i) => `p a x ${2 ** (i + 1)}?`);
     const counter = (found: number, ...more: readonly string[]): unknown =>
       summarize(convergence, 'counter', 'p a x 1', ...twelve, ...more, `q r x ${found}`);
     for (const sum of [1, 3, 8191]) expect(counter(sum)).toBe(true);
     for (const none of [0, 2, 4000, 8193]) expect(counter(none)).not.toBe(true);
-    for (const sum of [-9, 4000, 8191]) expect(counter(sum, 'p a x -4?', 'p a x -6?')).toBe(true);
-    for (const none of [-10, 8192]) expect(counter(none, 'p a x -4?', 'p a x -6?')).not.toBe(true);
+    for (const sum of [-9, 3999, 8191]) expect(counter(sum, 'p a x -4?', 'p a x -6?')).toBe(true);
+    for (const none of [-10, 4000, 8192]) expect(counter(none, 'p a x -4?', 'p a x -6?')).not.toBe(true);
   });
 
   it('requires sets and lists to agree and to contain every acknowledged element', () => {
