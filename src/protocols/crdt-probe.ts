@@ -1,4 +1,4 @@
-import { type CrdtItem, type CrdtUpdate, type DottedCrdt, hasSeen, kindOf, latestItem } from './crdt.ts';
+import { type CrdtItem, type CrdtUpdate, type DottedCrdt, hasSeen, kindOf, latestItem, matchesPath } from './crdt.ts';
 import { type Dot, descendsFrom, joinVectors } from './version-vector.ts';
 import { UpdateLineage, type WriteStatus } from './write-tracking.ts';
 
@@ -22,7 +22,7 @@ const shareLineage = new UpdateLineage<Dot>(({ count }) => count);
 const isIncrement = ({ value }: Pick<CrdtItem, 'value'>): boolean => typeof value === 'number';
 
 function itemsAt(crdt: DottedCrdt, paths: CrdtUpdate['removes']): readonly CrdtItem[] {
-  if (typeof paths !== 'string') return crdt.items.filter(({ path }) => paths(path));
+  if (typeof paths !== 'string') return crdt.items.filter(({ path }) => matchesPath(paths, path));
   return [...crdt.scalars.filter(({ path }) => path === paths), ...crdt.members.at(paths)];
 }
 

@@ -76,7 +76,7 @@ export function buildFieldUpdate(
   seen: VersionVector = map.clock,
 ): CrdtUpdate {
   const prefix = fieldPrefix(field);
-  if (value === null) return { removes: (path) => path.startsWith(prefix), seen };
+  if (value === null) return { removes: { prefixes: [prefix] }, seen };
 
   const { adds } = buildStandaloneUpdate(map, server, field, value, seen);
   // A field has one type, so an update can replace items only at the path that it writes.
