@@ -137,12 +137,12 @@ async function playReplay(driver: WebDriver, book: string): Promise<void> {
   // The replay advances by itself.
   await withElement(driver, SLIDER, async (slider) => expect(await slider.getProperty('value')).not.toBe('1'));
 
-  // Moving the slider pauses it.
+  // Moving the slider pauses it. A step back shows every message at once, whereas a step forward animates them.
   const slider = await driver.findElement(SLIDER);
   const stepCount = Number(await slider.getProperty('max'));
   const labels: MessageLabel[] = [];
-  for (let step = 1; step <= stepCount; step++) {
-    await slider.sendKeys(step === 1 ? Key.HOME : Key.ARROW_RIGHT);
+  for (let step = stepCount; step >= 1; step--) {
+    await slider.sendKeys(step === stepCount ? Key.END : Key.ARROW_LEFT);
     await expectText(driver, PLAYER, `${step} of ${stepCount}`);
     labels.push(...(await readMessageLabels(driver)));
   }
