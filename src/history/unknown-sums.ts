@@ -1,4 +1,4 @@
-import { addToGroup } from '../core/arrays.ts';
+import { addToGroup, groupBy } from '../core/arrays.ts';
 import type { Operation } from './operation.ts';
 
 // An increment with an unknown outcome has no sum, so a history of reads and writes has no write for it. A read that may
@@ -26,9 +26,13 @@ export function findUnknownSums(
     if (effect === 'add' && status === 'unknown' && sum === undefined) addToGroup(addsByKey, key, statement);
   }
 
+  const statementsByKey = groupBy(
+    statements.filter(({ key }) => addsByKey.has(key)),
+    ({ key }) => key,
+  );
   const sumsByKey = new Map<string, UnknownSums>();
   for (const [key, adds] of addsByKey) {
-    const bases = new Set([0, ...statements.filter((statement) => statement.key === key).flatMap(countsWrittenBy)]);
+    const bases = new Set([0, ...(statementsByKey.get(key) ?? []).flatMap(countsWrittenBy)]);
     const totals = listTotals(adds);
     sumsByKey.set(key, {
       firstCallRank: adds.reduce((first, { callRank }) => Math.min(first, callRank), Infinity),

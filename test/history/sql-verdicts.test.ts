@@ -3,6 +3,7 @@ import { findModel } from '../../src/checkers/index.ts';
 import { checkSessionHistorySync } from '../../src/commands/check/session-history.ts';
 import { formatJsonRow } from '../../src/frontends/run/jsonl.ts';
 import { formatEdnHistory, formatJsonHistory } from '../../src/history/serialize.ts';
+import { findUnknownSums } from '../../src/history/unknown-sums.ts';
 import { check } from '../../src/library/index.ts';
 import { executeVerbatim, openSeededSession } from '../harness/session-scripts.ts';
 import { runJobToCompletion } from '../harness/transcripts.ts';
@@ -90,4 +91,20 @@ it('keeps the verdict of a long history that has one failed comparison', () => {
 it("ignores another tool's constraints", () => {
   const write = '{:process 0, :type :ok, :f :txn, :value [[:w "x" 1]], :constraints [:unique [1 2 3 4]]}';
   expect(check(write).valid).toBe(true);
+});
+
+it('does not go through all statements for each key with an unknown increment', () => {
+  const keys = 200;
+  let visits = 0;
+  const statements = Array.from({ length: keys }, (_, i) => ({
+    effect: 'add',
+    status: 'unknown',
+    value: 1,
+    get key() {
+      visits++;
+      return `k${i}`;
+    },
+  }));
+  expect(findUnknownSums(statements, () => []).size).toBe(keys);
+  expect(visits).toBeLessThan(10 * keys);
 });
