@@ -19,6 +19,20 @@ export function sum(values: readonly number[]): number {
   return values.reduce((a, b) => a + b, 0);
 }
 
+/** The distinct sums of `start` and one or more of the amounts, or undefined if there are more than `limit`. */
+export function listSubsetSums(
+  start: number,
+  amounts: readonly number[],
+  limit: number,
+): readonly number[] | undefined {
+  const sums = new Set<number>();
+  for (const amount of amounts) {
+    for (const earlier of [start, ...sums]) sums.add(earlier + amount);
+    if (sums.size > limit) return undefined;
+  }
+  return [...sums];
+}
+
 /** Appends an item to the group of `key`, which it creates if necessary. */
 export function addToGroup<K, T>(groups: Map<K, T[]>, key: K, item: T): void {
   const group = groups.get(key);

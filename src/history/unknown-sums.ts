@@ -1,4 +1,4 @@
-import { addToGroup, groupBy } from '../core/arrays.ts';
+import { addToGroup, groupBy, listSubsetSums } from '../core/arrays.ts';
 import type { Operation } from './operation.ts';
 
 // An increment with an unknown outcome has no sum, so a history of reads and writes has no write for it. A read that may
@@ -33,7 +33,8 @@ export function findUnknownSums(
   const sumsByKey = new Map<string, UnknownSums>();
   for (const [key, adds] of addsByKey) {
     const bases = new Set([0, ...(statementsByKey.get(key) ?? []).flatMap(countsWrittenBy)]);
-    const totals = listTotals(adds);
+    const amounts = adds.map(({ value }) => Number(value));
+    const totals = listSubsetSums(0, amounts, MAX_TOTALS);
     sumsByKey.set(key, {
       firstCallRank: adds.reduce((first, { callRank }) => Math.min(first, callRank), Infinity),
       includes: (count) =>
@@ -41,14 +42,4 @@ export function findUnknownSums(
     });
   }
   return sumsByKey;
-}
-
-/** The totals of every choice of one or more increments, or undefined if there are too many. */
-function listTotals(adds: readonly Operation[]): readonly number[] | undefined {
-  const totals = new Set<number>();
-  for (const { value } of adds) {
-    for (const total of [0, ...totals]) totals.add(total + Number(value));
-    if (totals.size > MAX_TOTALS) return undefined;
-  }
-  return [...totals];
 }

@@ -35,7 +35,7 @@ export const finalStateCheckerBugs = [
     ],
   ]),
   ...defineBugs({ model: 'convergence', type: 'counter', path: 'convergence/counters.ts' }, [
-    ['an increment with an unknown outcome never takes effect', 'exact.add(sum + amount);', 'exact.add(sum);'],
+    ['an increment with an unknown outcome never takes effect', '[acknowledgedSum, ...others]', '[acknowledgedSum]'],
   ]),
   ...defineBugs({ model: 'convergence', type: 'set', path: 'convergence/collections.ts' }, [
     [
