@@ -2,6 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { parsePrediction } from '../../src/book/parse/choices.ts';
 import { parseExercise } from '../../src/book/parse/exercise.ts';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
+import { stripPrivateText } from '../../src/book/parse/private-text.ts';
+import { lessonNameOf } from '../../src/book/renames.ts';
 import { COMMAND_EXERCISE_YAML } from './chapter-fixtures.ts';
 
 const GUESS = `ask: |
@@ -91,7 +93,16 @@ describe("an unusual space after a heading's hashes", () => {
       'two Two',
       'third Three',
     ]);
-    expect(withoutPositions(chapter)).toBe(withoutPositions(parseWith(LESSON, ' ')));
+    expect(chapter.title).toBe('Title');
+    expect(withoutPositions(chapter.sections)).toBe(withoutPositions(parseWith(LESSON, ' ').sections));
+  });
+
+  it('leaves the name under which progress is stored, also in the source of an exported page', () => {
+    const text = LESSON.replace('Title', 'Title <!-- private -->').replaceAll('~', '\u00a0');
+    const { chapter } = parseLesson(text, 'a.md');
+    const exported = stripPrivateText(chapter, text);
+    expect(exported).not.toContain('private');
+    expect([chapter, parseLesson(exported, 'a.md').chapter].map(lessonNameOf)).toEqual(['file-a-md/a', 'file-a-md/a']);
   });
 
   it('stays in code, and hashes without any space are text', () => {
