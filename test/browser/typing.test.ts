@@ -114,6 +114,8 @@ describe('at a question, outside the prompt', () => {
       'option 1<Escape>',
       'set x<ArrowLeft><ArrowRight> 1\n',
       'hin<Tab>\n',
+      'x=1\n',
+      'w = 1\n',
     ]) {
       await send(page, keys);
       expect(await page.locator('.choice:enabled').count(), keys).toBe(2);
@@ -130,7 +132,7 @@ describe('at a question, outside the prompt', () => {
     await expectAnswerToScore(page);
   });
 
-  test.each(['x', 'bb', 'no<Backspace><Backspace>'])('a digit still answers after %s', async (keys) => {
+  test.each(['x', 'bb', 'b..', 'no<Backspace><Backspace>'])('a digit still answers after %s', async (keys) => {
     const page = await openQuiz();
     await send(page, keys);
     await expectAnswerToScore(page);

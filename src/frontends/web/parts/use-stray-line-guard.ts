@@ -3,10 +3,10 @@ import { useBook } from '../book-context.ts';
 import { isKeyboardTaken } from './viewport.ts';
 
 /**
- * Two different letters in a row. A stray key is no word, nor is the `bb` with which a clicker blanks and restores a
- * screen.
+ * Two different letters in a row, or a letter and a sign, as in `x=1` or `R = 2`. A stray key is no word, nor is the
+ * `bb` or `..` with which a clicker blanks and restores a screen.
  */
-const WORD = /(\p{L})(?!\1)\p{L}/iu;
+const WORD = /(\p{L})(?:(?!\1)\p{L}|\s*[^\p{L}\d\s.])/iu;
 const NOTICE = 'That line is ignored, up to Enter or Esc. To type words, click the prompt first.';
 
 /**
