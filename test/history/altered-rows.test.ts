@@ -45,6 +45,11 @@ it('does not take an unsent commit to have ended its transaction', () => {
   expect(checkRows(withLast(rows, { value: null })).valid).toBe(false);
   const flattened = rows.map((row) => (row.history?.commits ? { ...row, history: null, 'history.commits': 1 } : row));
   expect(checkRows(flattened).valid).toBe(true);
+  for (const history of ["{'commits': True}", '{"commits":true}', '@{commits=True}']) {
+    const asText = rows.map((row) => (row.history?.commits ? { ...row, history } : row));
+    expect(checkRows(asText).valid).toBe(true);
+    expect(checkRows(withLast(asText, { value: null })).valid).toBe(false);
+  }
   expect(checkRows(rowsOf('use postgresql; begin; set x 1 & commit; wait 1s; commit; read x')).valid).toBe(true);
 });
 
