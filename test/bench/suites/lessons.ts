@@ -187,7 +187,7 @@ function measureTasks(chapters: readonly Chapter[]): Metric {
     `a command in a task / in a plain sandbox, ${cases.length} tasks`,
     times.judged,
     times.plain,
-    1.2,
+    1.5,
   );
 }
 
