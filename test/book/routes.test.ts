@@ -8,6 +8,7 @@ const PAY_TWICE = 'ben: set paid ben @bank; ana: set paid ana @bank';
 const LOSE_ORDER = 'partition b; ana: set order ana; crash a; promote b';
 const CARL_READS = 'carl@c: read reply; carl@c: read ask';
 const BEN_MISSES = 'ana@a: set ask hello; ben@b: read ask; ben@c: read ask';
+const SEMI_SYNC = 'config rpl_semi_sync_source_enabled';
 const NAME_C = 'config synchronous_standby_names=c';
 
 const ROUTES = {
@@ -22,8 +23,13 @@ const ROUTES = {
     misses: {
       [`ben: lock jobs; ${PAY_TWICE}`]: 'locked another key',
       [`ana: delete job; ben: lock job; ${PAY_TWICE}`]: 'ana deleted the lock herself',
+      [`ana: delete lock; ana: delete job; ben: lock job; ${PAY_TWICE}`]: 'ana deleted the lock herself',
     },
-    fair: [`ben: lock jobs; pause ana 1m; ben: lock /job; ${PAY_TWICE}`, `delete job; ben: lock job; ${PAY_TWICE}`],
+    fair: [
+      `ben: lock jobs; pause ana 1m; ben: lock /job; ${PAY_TWICE}`,
+      `delete job; ben: lock job; ${PAY_TWICE}`,
+      `pause ana 1m; ben: lock job; ana: delete job; ${PAY_TWICE}`,
+    ],
   },
   fencing: {
     misses: {
@@ -43,13 +49,17 @@ const ROUTES = {
   },
   'lying-ok': {
     misses: {
-      [`config rpl_semi_sync_source_enabled=OFF; ${LOSE_ORDER}`]: 'keep the settings',
+      [`${SEMI_SYNC}=OFF; ${LOSE_ORDER}`]: 'keep the settings',
+      [`${SEMI_SYNC}=OFF; partition b; ana: set order ana; ${SEMI_SYNC}=ON; crash a; promote b`]: 'keep the settings',
       [`config rpl_semi_sync_source_timeout=1ms; ${LOSE_ORDER}`]: 'keep the settings',
     },
     fair: [
       `config show; config rpl_semi_sync_source_timeout=10ms; ${LOSE_ORDER}`,
       `config rpl_semi_sync_source_timeout=1h; ${LOSE_ORDER}`,
       'cut a b; ana: set order ana; ana: set order ana; promote b',
+      'config show; cut a b; ana: set order ana; ana: set order ana; promote b',
+      `config show; delay a c 0ms; ${LOSE_ORDER}`,
+      `${SEMI_SYNC}=OFF; set order trial; ${SEMI_SYNC}=ON; ${LOSE_ORDER}`,
     ],
   },
   'answer-first': {
