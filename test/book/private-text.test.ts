@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { documentOf, findNamingComments, stripPrivateText } from '../../src/book/parse/private-text.ts';
+import { cutAfterQuit } from '../../src/book/parse/script.ts';
 import { findRemarkNotes } from '../../src/book/validate/surprises.ts';
 import { ESSAY, GUESS, parse, QUIZ } from '../harness/edited-lesson.ts';
 
@@ -25,6 +26,10 @@ const COMMENTS = [
   '| a |\n| - |\n| b <!-- SECRET --> |',
   '\n<pre>\ntext <!-- SECRET -->\n</pre>\n',
   '\n[//]: # (SECRET)\n',
+  '\n[//]: # (SECRET\t<!-- SECRET --> SECRET)\n',
+  '\n[SECRET words]: #\n[SECRET\nSECRET]: <>\n',
+  '\n1. Item\n\n    [//]: # (SECRET)\n\n- a\n  - b\n\n    [//]: # (SECRET)\n',
+  '\n[//]: # (SECRET)\n\n~~~\n[//]: # (code)\n~~~',
   '\n> Quote\n>\n> [//]: # (SECRET)\n',
   '\n- Item\n\n  [//]: # (SECRET)\n- [//]: # "SECRET"\n',
   '\n[//]: # "SECRET (SECRET)\nSECRET \\"SECRET\\"\n  SECRET"\n',
@@ -38,6 +43,7 @@ const OTHER = [
   '## Scene <!-- #slug -->',
   '\nTwo\nlines <!-- #two -->\n---',
   '<!-- pause -->',
+  '\n[Top]: #\n\nBack to the [top].',
   'A **quorum** <!-- word --> decides.',
   '### More <!-- background -->',
   '<!-- /background -->',
@@ -104,6 +110,45 @@ lesson: |
     );
   });
 
+  it('removes the # comments among commands that no reader sees', () => {
+    const text = `~~~guess
+ask: What?
+choices:
+  - text: one
+    expect: |
+      # SECRET
+      expect "# one" # SECRET
+  - { text: two, value: 2 }
+~~~
+~~~cap
+# shown
+read x # shown
+~~~
+~~~exercise
+kind: do
+slug: write
+title: Write
+question: Write.
+again: |
+  # SECRET
+  read x; expect 1 # label
+goal: |
+  # SECRET
+  expect x@a = 1 # label
+solution: |
+  set x 1 # shown
+also: ["set x 1 @b # SECRET"]
+near:
+  - commands: |
+      set x "# SECRET" # SECRET
+    when: |
+      expect ok; # SECRET
+    feedback: No.
+~~~`;
+    expect(parseLesson(text, 'talk.md').problems).toEqual([]);
+    expect(strip(text)).toBe(text.replace(/(?<!")# SECRET/g, '#'));
+  });
+
   it('keeps an old title in renamed:, which leads to stored answers', () => {
     const text = '---\nslug: a\nrenamed: { "a/Old <!-- toc -->": "a/Old" }\n---\n# Old\n\nText.';
     expect(strip(text)).toBe(text);
@@ -116,6 +161,14 @@ lesson: |
       expect(contentOf(strip(text), file)).toBe(contentOf(text, file));
     }
   });
+});
+
+it.each([
+  ['set x quit\r\n# quit\r\nread x; EXIT; set y SECRET # SECRET\r\n# SECRET', 'set x quit\n# quit\nread x; EXIT'],
+  ['\ufeffread x; quit\nSECRET "', 'read x; quit'],
+  ['set x "a; quit"\nread x\n', 'set x "a; quit"\nread x\n'],
+])('cuts the script %j after its first quit', (text, kept) => {
+  expect(cutAfterQuit(text)).toBe(kept);
 });
 
 const linesFound = (find, text: string): number[] => find(parse(text), documentOf(text)).map(({ at }) => at.line);

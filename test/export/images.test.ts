@@ -43,6 +43,14 @@ it.each([
   expect(renderStaticBook(chapters, 'Talk', images).html).toContain(`src="${data}`);
 });
 
+it("empties an SVG picture's comments, except a licence notice", () => {
+  const svg = (comment: string): string =>
+    `<!--${comment}--><svg><!--! CC BY --><text>é<!--${comment}--><![CDATA[<!-- shown -->]]></text></svg>`;
+  workspace.writeFile('lesson/commented.svg', svg(' private\n'));
+  const url = embedImages(lesson('![A ring](commented.svg)'), folder).images.get('commented.svg');
+  expect(Buffer.from(url.split(',')[1], 'base64').toString()).toBe(svg(''));
+});
+
 it.each([
   ['../outside.gif', "not in the lesson's folder"],
   ['%2e%2e/outside.gif', "not in the lesson's folder"],

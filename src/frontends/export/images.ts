@@ -24,6 +24,8 @@ const SIGNATURES: readonly (readonly [type: string, start: RegExp])[] = [
 ];
 /** In an `img` element, SVG runs and loads nothing. A copy that a reader saves could run this. */
 const SVG_SCRIPT = /<(?:\w+:)?script|\son[a-z]+\s*=\s*["']|javascript:/i;
+/** Matches a comment, or else captures what stays: character data, or a licence notice, which opens with `<!--!`. */
+const SVG_COMMENT = /(<!\[CDATA\[.*?(?:\]\]>|$)|<!--!.*?(?:-->|$))|<!--.*?(?:-->|$)/gs;
 
 /** `/img/a.png`, but not `//host/a.png`. */
 const ONE_LEADING_SLASH = /^\/(?!\/)/;
@@ -125,7 +127,10 @@ function toDataUrl(bytes: Buffer): string | Problem {
   const [type] = SIGNATURES.find(([, signature]) => signature.test(start)) ?? [];
   if (type === undefined)
     return new Problem('it is not a PNG, JPEG, GIF, WebP, AVIF or SVG picture', 'convert it to one of these');
-  if (type === 'svg+xml' && SVG_SCRIPT.test(bytes.toString('latin1')))
-    return new Problem('it contains a script', 'remove the script');
-  return `data:image/${type};base64,${bytes.toString('base64')}`;
+  if (type !== 'svg+xml') return `data:image/${type};base64,${bytes.toString('base64')}`;
+
+  const svg = bytes.toString('latin1');
+  if (SVG_SCRIPT.test(svg)) return new Problem('it contains a script', 'remove the script');
+  const stripped = svg.replace(SVG_COMMENT, (_all, kept?: string) => kept ?? '<!---->');
+  return `data:image/${type};base64,${Buffer.from(stripped, 'latin1').toString('base64')}`;
 }
