@@ -201,7 +201,7 @@ it('says that a level was solved before, goes on with one tap, and lets it be pl
   await visit('pear');
   await page.getByText('You have already solved this').waitFor();
   await solve();
-  expect(await page.getByText('already solved').count()).toBe(0);
+  await page.getByText('already solved').waitFor({ state: 'detached' });
 
   await visit('plum');
   await visit('pear');
@@ -211,8 +211,10 @@ it('says that a level was solved before, goes on with one tap, and lets it be pl
 
 it('lets Isolate correct an earlier click in a level', async () => {
   const page = await openPage(`${await exportPage()}#levels/election`);
-  await pickFromNodeMenu(page, 'b', 'Isolate');
-  await pickFromNodeMenu(page, 'a', 'Isolate');
+  for (const node of ['b', 'a']) {
+    await pickFromNodeMenu(page, node, 'Isolate');
+    await page.locator('.log-command', { hasText: `partition ${node}` }).waitFor({ state: 'attached' });
+  }
   for (const line of ['wait 5s', 'set x pear @b']) {
     await prompt(page).fill(line);
     await prompt(page).press('Enter');

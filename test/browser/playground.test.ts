@@ -114,8 +114,11 @@ it('isolates, undoes and redoes one click at a time, but undoes a typed settle a
   const sides = () =>
     page.locator('.node-button').evaluateAll((nodes) => nodes.map(({ title }) => /side \d/.exec(title)?.[0]));
   const expectSides = (count: number) => expect.poll(async () => new Set(await sides()).size).toBe(count);
+  await page.locator('.log-command', { hasText: 'partition a b' }).waitFor();
+  await expectSides(2);
   await pickFromNodeMenu(page, 'a', 'Isolate');
   await page.locator('.log-command', { hasText: 'cut a; settle; play' }).waitFor();
+  await page.getByRole('slider').waitFor();
   await page.keyboard.press('Escape');
   await expectSides(3);
   await run(page, 'undo');
@@ -125,7 +128,7 @@ it('isolates, undoes and redoes one click at a time, but undoes a typed settle a
 
   await run(page, 'heal; settle');
   await run(page, 'undo');
-  expect(await page.locator('.log-entry:last-child').innerText()).toMatch(/undid.*settle/);
+  await expect.poll(() => page.locator('.log-entry:last-child').innerText()).toMatch(/undid.*settle/);
   await expectSides(1);
   await run(page, 'undo');
   await expectSides(3);

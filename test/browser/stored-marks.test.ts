@@ -40,10 +40,15 @@ describe.each([
     await reloadAt(page, 'essay');
     await page.goBack();
 
-    const note = await main(page).getByText('You answered this before').boundingBox();
-    const choice = await page.locator('.choice:enabled').first().boundingBox();
-    expect(choice.y - note.y).toBeGreaterThan(0);
-    expect(choice.y - note.y).toBeLessThan(100);
+    await page.locator('.choice:enabled').first().waitFor();
+    // Both are measured at once, because the page may still be scrolling.
+    const distance = await main(page)
+      .getByText('You answered this before')
+      .evaluate(
+        (note) => document.querySelector('.choice:enabled').getBoundingClientRect().y - note.getBoundingClientRect().y,
+      );
+    expect(distance).toBeGreaterThan(0);
+    expect(distance).toBeLessThan(100);
     await choose(page, right);
     await main(page).getByText('Your first answer stays, and counts as wrong').waitFor();
   });
@@ -60,7 +65,7 @@ test.each([
   const goOn = () => page.locator('.next-step .primary').press('Enter');
   await choose(page, /all of them/);
   await reloadAt(page, 'end');
-  while (!(await main(page).innerText()).includes('any two')) await goOn();
+  await goOn();
   await choose(page, choice);
   expect(await main(page).innerText()).not.toContain(note);
   await goOn();

@@ -118,7 +118,8 @@ describe('a closed pipe', () => {
     ['a list', 0, ['lab'], undefined],
   ])('ends %s with the exit code %i', async (_, code, args, input) => {
     const child = workspace.start(input === undefined ? args : [...args, workspace.writeFile('input', input)]);
-    if (args[0] === 'run' && input !== undefined) await child.waitForOutput('x=1');
+    // Only a failure must come first. Any other script could reach its end while this process waits.
+    if (args[0] === 'run' && code === 1) await child.waitForOutput('x=1');
     child.closeStdout();
     expect((await child.ended).code).toBe(code);
   });
