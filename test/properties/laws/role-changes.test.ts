@@ -1,7 +1,9 @@
 import { describe } from 'vitest';
+import { NO_MACHINE } from '../../../src/core/ids.ts';
 import { termNumberOf } from '../../../src/protocols/log-shipping/log.ts';
 import type { PgState } from '../../../src/systems/postgresql/server/types.ts';
 import { SHARD_COUNT, shardForKey, shardOfNode } from '../../../src/systems/redis/hash-slots.ts';
+import type { RedisState } from '../../../src/systems/redis/types.ts';
 import { newKeys } from './clients.ts';
 import { type Conditions, type Judge, testInScenarios } from './law.ts';
 import { type Operator, redisFailovers, startCommand } from './operators.ts';
@@ -54,11 +56,26 @@ function manualFailovers(
   };
 }
 
-const redisByHand = manualFailovers(
+const redisRoleChanges = manualFailovers(
   (node, other) => [`replicaof ${node} ${other}`, `failover @${node}`],
   (node) => `replicaof ${node} no one`,
   (run, node, primary) => run.execute(`replicaof ${node} ${primary}`),
 );
+
+/**
+ * FAILOVER waits without a time limit for its replica to catch up, and REPLICAOF is refused meanwhile (Redis's page on
+ * FAILOVER). If that replica now follows another node, the master needs FAILOVER ABORT, or here a restart.
+ */
+const redisByHand: Operator = {
+  ...redisRoleChanges,
+  restore(run) {
+    run.execute('wait 2m');
+    const states = run.servers.map((node) => run.machineOf(node).process('redis').memory as RedisState);
+    for (const [id, { successor }] of states.entries())
+      if (successor !== NO_MACHINE && states[successor].source !== id) run.execute(`restart ${run.servers[id]}`);
+    redisRoleChanges.restore(run);
+  },
+};
 
 /**
  * pg_rewind finds nothing to do if two standbys that were promoted separately chose the same timeline number ("source and
@@ -94,8 +111,25 @@ for (const conditions of [
 
 // Automatic failover
 
+const listSentinelViews = (run: Run) => Object.values(run.request('state').nodes).map(({ sentinel }) => sentinel);
+
+const forcedFailovers: Operator = {
+  ...redisFailovers,
+  restore(run) {
+    // Messages that were delayed before the repair can still start a failover.
+    run.execute('wait 1m');
+
+    // SENTINEL FAILOVER takes an epoch without a vote, so two failovers can share one. Neither then replaces the other
+    // (`sentinelProcessHelloMessage`, and seen on Redis 7.0.15), until a further failover.
+    const views = listSentinelViews(run);
+    const isTied = views.some(({ epoch, master }) => epoch === views[0].epoch && master !== views[0].master);
+    const wasForced = run.results.some(({ kind, outcome }) => kind === 'failover' && outcome !== 'fail');
+    if (isTied && wasForced) run.execute(`failover @${run.pick(run.servers)}; wait 1m`);
+  },
+};
+
 function sentinelsNameTheMaster(run: Run): boolean {
-  const views = Object.values(run.request('state').nodes).map(({ sentinel }) => sentinel);
+  const views = listSentinelViews(run);
   const hasMoved = hasOnePrimary(run);
   const master = run.servers.indexOf(listPrimaries(run)[0]);
   if (views.some((view) => view.master !== master)) run.fail('not every Sentinel names the master');
@@ -107,8 +141,7 @@ testRoleChanges(
   {
     setup: 'redis sentinel=true down-after-milliseconds=2000 failover-timeout=5000',
     failoverMs: 5000,
-    // Messages that were delayed before the repair can still start a failover.
-    operator: { ...redisFailovers, restore: (run) => run.execute('wait 1m') },
+    operator: forcedFailovers,
   },
   sentinelsNameTheMaster,
 );
