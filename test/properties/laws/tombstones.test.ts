@@ -1,6 +1,6 @@
 import { describe } from 'vitest';
 import { isDelete, type Workload, writesByKey } from './clients.ts';
-import { type Conditions, testInScenarios } from './law.ts';
+import { type Conditions, describeConditions, testInScenarios } from './law.ts';
 import { cassandraMaintenance } from './operators.ts';
 import type { Run } from './run.ts';
 
@@ -11,7 +11,7 @@ const GRACE_US = 8_000_000;
 
 /**
  * A hint's life starts when its write times out, after up to 2 s (`Hint.create` in `StorageProxy.submitHint`). So it can
- * outlive the tombstone of a delete that comes sooner.
+ * outlive the tombstone of a delete that comes sooner, or of any delete while its coordinator is paused.
  */
 const MIN_AGE_US = 2_500_000;
 
@@ -30,10 +30,16 @@ const writesThenDeletes: Workload = (run, _client, history) => {
 function keepsDeletes(run: Run): boolean {
   run.execute(`wait ${GRACE_US}us; compact; repair; settle`);
   const { results } = run.session.state;
-  const repairs = run.results.filter(({ kind, outcome }) => kind === 'repair' && outcome === 'ok');
+  const repairs = run.results.filter(({ kind }) => kind === 'repair');
   const spread = run.operations.filter((op) => {
     if (!isDelete(op) || op.status !== 'ok') return false;
-    const isRepaired = repairs.some(({ atUs, tookUs }) => atUs > op.returnUs && atUs + tookUs < op.callUs + GRACE_US);
+    const expiryUs = op.callUs + GRACE_US;
+    // A repair must end within gc_grace_seconds (Cassandra's manual, "Repair"). A longer one can stream the old value
+    // to a replica that has dropped the tombstone.
+    if (repairs.some(({ atUs, tookUs }) => atUs < op.returnUs && atUs + tookUs > expiryUs)) return false;
+    const isRepaired = repairs.some(
+      ({ outcome, atUs, tookUs }) => outcome === 'ok' && atUs > op.returnUs && atUs + tookUs < expiryUs,
+    );
     return isRepaired || results.get(op.id).command.includes('level=ALL');
   });
 
@@ -46,10 +52,11 @@ const SHORT_GRACE: Conditions = {
   setup: `cassandra nodes=4 gc_grace_seconds=${GRACE_US / 1e6} commitlog_sync=batch`,
   workloads: [writesThenDeletes],
   scenarios: [],
+  unless: ['pause'],
   operator: cassandraMaintenance,
   failoverMs: 10_000,
   storms: 150,
 };
 
-describe(`${SHORT_GRACE.setup} keeps a delete that reaches every replica within gc_grace_seconds`, () =>
+describe(`${describeConditions(SHORT_GRACE)} keeps a delete that reaches every replica within gc_grace_seconds`, () =>
   testInScenarios(SHORT_GRACE, keepsDeletes));
