@@ -58,6 +58,7 @@ const ROUTES = {
       `config rpl_semi_sync_source_timeout=1h; ${LOSE_ORDER}`,
       'cut a b; ana: set order ana; ana: set order ana; promote b',
       'config show; cut a b; ana: set order ana; ana: set order ana; promote b',
+      `config rpl_semi_sync_source_timeout=1h; ana: set order ana @c; ${LOSE_ORDER}`,
       `config show; delay a c 0ms; ${LOSE_ORDER}`,
       `${SEMI_SYNC}=OFF; set order trial; ${SEMI_SYNC}=ON; ${LOSE_ORDER}`,
     ],
