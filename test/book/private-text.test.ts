@@ -149,6 +149,15 @@ near:
     expect(strip(text)).toBe(text.replace(/(?<!")# SECRET/g, '#'));
   });
 
+  it.each([
+    '[0, 1) is the range.\n\nMore text.\n\n[//]: # (SECRET)',
+    'Go [back to\nthe top].\n\n[back to the top]: #',
+    '> Go [back to\n> the top].\n\n[back to the top]: #',
+    'Text.\n\n[a \\[1\\]]: # (SECRET)\n\nSee [a \\[1\\]].',
+  ])('keeps the prose and the links of %j', (text) => {
+    expect(strip(text)).toBe(text.replace(' (SECRET)', ''));
+  });
+
   it('keeps an old title in renamed:, which leads to stored answers', () => {
     const text = '---\nslug: a\nrenamed: { "a/Old <!-- toc -->": "a/Old" }\n---\n# Old\n\nText.';
     expect(strip(text)).toBe(text);
