@@ -68,6 +68,8 @@ function expectAgreement(session, replies) {
 }
 
 const VALUES = ['1', '2', '3'];
+/** What a CSV file makes of a list or of no value, but a script may write too. */
+const TEXTS = ['"Doe, Jane"', '"[1]"', '""'];
 
 /** Values for the options of one operation, such as `level=one` or `ttl=2s`. */
 function anyOption(system, verb) {
@@ -93,7 +95,8 @@ function anyOperation(system, operation, nodes) {
   const anyArgument = (param) => {
     if (param.startsWith('key')) return anyKey(operation);
     if (param.startsWith('node')) return fc.constantFrom(...nodes);
-    return fc.constantFrom(...VALUES, ...(param.endsWith('|none') ? ['none', 'none'] : []));
+    const texts = operation.kind === 'add' ? [] : TEXTS;
+    return fc.constantFrom(...VALUES, ...VALUES, ...texts, ...(param.endsWith('|none') ? ['none', 'none'] : []));
   };
   const anyTemplate = fc
     .tuple(fc.constantFrom(example, registerTemplate ?? example), fc.constantFrom(...VALUES))

@@ -48,6 +48,10 @@ it.each([
   ['set x 0; begin; read x; ben: set x 1; cas x 0 2; rollback', LEVELS[0]],
   [`${FAILOVER}; cas x 1 2 @b`, 'serializable'],
   [`${FAILOVER}; begin @b; cas x 1 2; rollback`, LEVELS[0]],
+  // Text that looks like a list or an empty cell.
+  ['use mysql; begin; set name "Doe, Jane"; commit; read name; cas name "Doe, Jane" 1', LEVELS[0]],
+  ['begin; set x "[1]"; set y ""; commit; read x; read y', LEVELS[0]],
+  ['use mysql isolation=read-uncommitted; begin; set x "a,b"; ben: read x; rollback', 'read-uncommitted'],
   // 0, no value, and other spellings of a count.
   [RECREATED_ROW, 'serializable'],
   ['set x 0; begin; add x 2; commit; read x', LEVELS[0]],
