@@ -71,6 +71,8 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
     // (NO_MACHINE), and so has no sync source, until heartbeats arrive.
     const isRestart = start === undefined;
     if (!isRestart && !isArbiter) env.disk.rewrite([INITIAL_ENTRY]);
+    // WiredTiger ends its recovery with a checkpoint, so what it has found in the journal is durable.
+    env.disk.syncAll();
 
     const { term } = oplogShipping.loadSource(env, { source: NO_MACHINE, term: 1 });
     const primary = isRestart || arbiters.includes(start.leader) ? NO_MACHINE : start.leader;

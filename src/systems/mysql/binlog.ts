@@ -91,7 +91,7 @@ export function unloggedErrants({ errants, log }: MysqlState): readonly ErrantTr
 function keepAsErrant(
   env: MysqlEnv,
   state: MysqlState,
-  effects: MysqlEffects,
+  _effects: MysqlEffects,
   removed: readonly ReplicationLogEntry<BinlogTransaction>[],
 ): void {
   const after = state.log.length;
@@ -101,7 +101,17 @@ function keepAsErrant(
     if (!wasExecutedAsErrant(state, { op, change })) errants.push({ after, op, change });
     for (const errant of state.errants) if (errant.after === oldPosition) errants.push({ ...errant, after });
   }
-  saveErrantTransactions(env, state, effects, errants);
+  replaceErrantTransactions(env, state, errants);
+}
+
+/** Call this when the log is rewritten. Each `after` is a position in the log, so both must become durable together. */
+export function replaceErrantTransactions(
+  env: MysqlEnv,
+  state: MysqlState,
+  errants: readonly ErrantTransaction[],
+): void {
+  state.errants = errants;
+  env.disk.saveAndSync(ERRANTS_FILE, errants);
 }
 
 export function saveErrantTransactions(
