@@ -44,6 +44,8 @@ export interface PartitionedRunResult {
   readonly majority: SideAvailability;
   /** True if the minority side acknowledged a write at any time during the partition. */
   readonly minorityAcknowledgedWrite: boolean;
+  /** True if both sides could write the same key. The two writes need not be simultaneous. */
+  readonly bothSidesWrote: boolean;
   /** Number of acknowledged writes that no client can read after the partition heals. */
   readonly lost: number;
   readonly model: ConsistencyStrength;
@@ -124,6 +126,12 @@ class WorkloadRunner {
 
   read(client: Client, key: string): Generator<void, ResultRecord> {
     return this.request(client, ['read'], 'read {key}', key);
+  }
+
+  /** True if the client can write one of the keys. It tries on a fork, so the history that is checked stays as it is. */
+  *canWriteAny(client: Client, keys: readonly string[]): Generator<void, boolean> {
+    for (const key of keys) if (isOk(yield* new WorkloadRunner(this.session).write(client, key))) return true;
+    return false;
   }
 
   /**
@@ -236,8 +244,12 @@ export function* runPartitionedWorkload(session: SessionInternals): Generator<vo
   const majority = { reads: isOk(yield* runner.read('ben', 'early')), writes: majorityWrote };
   yield* runner.read('ben', 'east');
 
+  // That each side has written a key is not enough, because each key may be stored on one side only.
+  const minorityKeys = [...(minorityWroteEarly ? ['early'] : []), ...(minorityWrote ? ['east'] : [])];
+  const bothSidesWrote = yield* runner.canWriteAny('ben', minorityKeys);
+
   yield* runner.run('heal');
   const verdict = yield* runner.checkConsistency();
-  const minorityAcknowledgedWrite = minorityWroteEarly || minorityWrote;
-  return runner.problem ?? { minority, majority, minorityAcknowledgedWrite, ...verdict };
+  const minorityAcknowledgedWrite = minorityKeys.length > 0;
+  return runner.problem ?? { minority, majority, minorityAcknowledgedWrite, bothSidesWrote, ...verdict };
 }

@@ -77,6 +77,7 @@ export const options: readonly OptionSpec[] = [
     on: ['use'],
     values: 'text',
     selectsTopology: true,
+    groupsNodes: (value) => value?.includes('|') === true,
     help: 'the nodes of each data centre, as in dc="a b c | d e f"; default one data centre',
   },
   {

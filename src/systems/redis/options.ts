@@ -85,6 +85,7 @@ export const options: readonly OptionSpec[] = [
     on: ['use'],
     values: 'boolean',
     selectsTopology: true,
+    groupsNodes: (value) => value === 'true',
     help: 'Redis Cluster: the first three nodes are masters with a third of the hash slots each, and the next three are their replicas',
   },
   {
