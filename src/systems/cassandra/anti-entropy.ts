@@ -46,6 +46,19 @@ export function onRepair(
   const ranges = Array.from({ length: ring.size }, (_, range) => range).filter(
     (range) => !localRanges || ring.replicasOfRange(range).includes(env.self),
   );
+  const canCompare = (among: (node: MachineId) => boolean): boolean =>
+    ranges.some((range) => ring.replicasOfRange(range).filter(among).length > 1);
+  if (!canCompare((node) => nodes.includes(node))) {
+    endWithoutComparing(
+      env,
+      effects,
+      op,
+      nodes,
+      canCompare(() => true),
+    );
+    return;
+  }
+
   const task: RepairTask = {
     kind: 'repair',
     id: state.nextTaskId++,
@@ -61,6 +74,25 @@ export function onRepair(
   state.tasks.set(task.id, task);
   effects.because?.(rules.treesRequested, { node: env.self, nodes: task.nodes });
   sendPendingRequests(state, effects, task);
+}
+
+/** Ends a repair whose `nodes` share no range. That is an error unless no key has a second replica (`getNeighbors`). */
+function endWithoutComparing(
+  { config: { names } }: CassandraEnv,
+  effects: CassandraEffects,
+  op: OpId,
+  nodes: readonly MachineId[],
+  isReplicated: boolean,
+): void {
+  if (!isReplicated) {
+    effects.reply(op, { kind: 'result', status: 'ok', note: 'Replication factor is 1. No repair is needed' });
+    return;
+  }
+  const hosts = nodes.map((node) => names[node]);
+  const error = `Specified hosts [${hosts.join(', ')}] do not share range needed for repair`;
+  const note = `to include all nodes, type repair, or repair @${hosts[0]} to run it on ${hosts[0]}`;
+  effects.because?.(rules.nothingToCompare, { nodes });
+  effects.reply(op, { kind: 'result', status: 'fail', error, note });
 }
 
 /**
