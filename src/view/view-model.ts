@@ -67,6 +67,10 @@ export interface ResultRecord extends Omit<ResultRow, ConvertedField> {
   readonly fencingToken?: number;
   /** How many replicas acknowledged the write, if the reply says so. */
   readonly acks?: number;
+  /** As in `Outcome`. Used only by `compare`. */
+  readonly shortfall?: string;
+  /** True if `compare` has withdrawn the verdict, because the system rejected an earlier command. */
+  readonly isUnjudged?: true;
   /** The client library's annotation of the outcome, such as `offset 3` or `fence 1`. */
   readonly note?: string;
   /** The client's own node, if it was down and the client used another. */

@@ -115,7 +115,9 @@ function handleResponse(
 
   switch (result.kind) {
     case 'written':
-      return { status: 'ok', note: result.status === 202 ? `202 Accepted, _rev ${result.rev}` : `_rev ${result.rev}` };
+      return result.status === 202
+        ? { status: 'ok', note: `202 Accepted, _rev ${result.rev}`, shortfall: '202 Accepted' }
+        : { status: 'ok', note: `_rev ${result.rev}` };
     case 'document': {
       const { value, rev, conflicts } = result;
       const hasConflicts = conflicts.length > 0;

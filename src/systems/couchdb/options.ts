@@ -44,7 +44,7 @@ export const options: readonly OptionSpec[] = [
     values: 'integer',
     range: [1, 100],
     ranWith: matchQuorum('r'),
-    help: 'replicas that must agree on a read; default a majority',
+    help: 'replicas that must agree on a read, only with cluster=true; default a majority',
   },
   {
     name: 'w',
@@ -52,14 +52,14 @@ export const options: readonly OptionSpec[] = [
     values: 'integer',
     range: [1, 100],
     ranWith: matchQuorum('w'),
-    help: 'replicas that must acknowledge a write; default a majority. Fewer gives 202 Accepted',
+    help: 'replicas that must acknowledge a write, only with cluster=true; default a majority. Fewer gives 202 Accepted',
   },
   {
     name: 'level',
     on: ['use', 'read', 'conflicts', 'set', 'delete', 'resolve'],
     values: QUORUM_LEVELS,
     ranWith: matchQuorum('level'),
-    help: 'sets both r and w, in a cluster',
+    help: 'sets both r and w, only with cluster=true',
   },
   {
     name: 'timeout',
