@@ -22,10 +22,10 @@ const FOLLOW_UP_WEIGHTS = [3, 2, 2, 2];
 const RECENT_VALUES = 3;
 
 /**
- * `no-violation`: the run finished without a violation. Otherwise it was cut short, for the reason
- * that `LineOutcome` gives.
+ * `no-violation`: the run finished without a violation. `unchecked`: it finished, but could not be judged. Otherwise it
+ * was cut short, for the reason that `LineOutcome` gives.
  */
-export type ScheduleOutcome = GoalViolation | 'no-violation' | Exclude<LineOutcome, 'done'>;
+export type ScheduleOutcome = GoalViolation | 'no-violation' | 'unchecked' | Exclude<LineOutcome, 'done'>;
 
 /**
  * Generates and executes one run, command by command. Each choice sees the current cluster state,

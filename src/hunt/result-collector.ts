@@ -7,10 +7,11 @@ export interface HuntTotals {
   us: number;
   operations: number;
   faults: number;
-  /** The number of runs that were cut short without a verdict. */
+  /** The number of runs without a verdict. */
   inconclusive: number;
-  /** How many of those ended at a rejected command. The others reached the event limit. */
+  /** How many of those ended at a rejected command, and how many could not be judged. The others reached the event limit. */
   rejected: number;
+  unchecked: number;
 }
 
 /** A run that ended with an internal error. */
@@ -31,7 +32,16 @@ export type HuntTermination =
  * the number of workers.
  */
 export class RunResultCollector {
-  readonly tally: HuntTotals = { runs: 0, events: 0, us: 0, operations: 0, faults: 0, inconclusive: 0, rejected: 0 };
+  readonly tally: HuntTotals = {
+    runs: 0,
+    events: 0,
+    us: 0,
+    operations: 0,
+    faults: 0,
+    inconclusive: 0,
+    rejected: 0,
+    unchecked: 0,
+  };
   end: HuntTermination | undefined;
   private readonly bounds: HuntLimits;
   private readonly pending = new Map<number, readonly RunOrError[]>();
@@ -65,6 +75,7 @@ export class RunResultCollector {
     tally.faults += result.faults;
     if (result.inconclusive) tally.inconclusive++;
     if (result.rejected) tally.rejected++;
+    if (result.unchecked) tally.unchecked++;
     if (result.found !== undefined) this.end = { kind: 'found', at, found: result.found };
     else if (tally.events >= this.bounds.events) this.end = { kind: 'none', because: 'events' };
     else if (at >= this.bounds.runs) this.end = { kind: 'none', because: 'runs' };

@@ -26,10 +26,12 @@ export interface TrialResult {
   readonly us: number;
   readonly operations: number;
   readonly faults: number;
-  /** True if the run was cut short without a verdict. */
+  /** True if the run has no verdict. Unless one of the next two is true, it reached the event limit. */
   readonly inconclusive: boolean;
-  /** True if a rejected command cut it short, rather than the event limit. */
+  /** True if a rejected command cut it short. */
   readonly rejected: boolean;
+  /** True if it finished, but could not be judged. */
+  readonly unchecked: boolean;
   readonly found: HuntCounterexample | undefined;
 }
 
@@ -133,8 +135,9 @@ function toTrialResult(trial: Trial, outcome: ScheduleOutcome): TrialResult {
     us: state.world.nowUs,
     operations: state.history.items.length + state.open.size,
     faults: trial.faults,
-    inconclusive: outcome === 'budget-exhausted' || outcome === 'refused',
+    inconclusive: typeof outcome === 'string' && outcome !== 'no-violation',
     rejected: outcome === 'refused',
+    unchecked: outcome === 'unchecked',
     found: typeof outcome === 'string' ? undefined : toCounterexample(trial, setup, outcome),
   };
 }

@@ -9,7 +9,7 @@ import type { ResultRecord } from '../view/view-model.ts';
 import type { ExpectationChecker, HuntGoal, HuntProperty } from './target-violation.ts';
 import type { Trial } from './trial.ts';
 
-/** The budget of one consistency check. An undecided run does not count as a violation. */
+/** The budget of one consistency check. A run that exceeds it is inconclusive. */
 const MAX_CHECKER_STEPS = 200_000;
 
 export interface GoalViolation {
@@ -95,7 +95,9 @@ export class RunMonitor {
     const { lastResult } = trial.state;
     if (lastResult === this.lastCheckedResult) return undefined;
     this.lastCheckedResult = lastResult;
-    return checkExpectation(trial, property, this.expectations);
+    // An expectation need not apply to every result.
+    const violation = checkExpectation(trial, property, this.expectations);
+    return violation === 'unchecked' ? undefined : violation;
   }
 
   private checkLeaders(trial: Trial): GoalViolation | undefined {
@@ -106,7 +108,8 @@ export class RunMonitor {
     return undefined;
   }
 
-  checkAtEnd(trial: Trial): GoalViolation | undefined {
+  /** Returns `unchecked` if the run shows neither a violation nor that there is none. */
+  checkAtEnd(trial: Trial): GoalViolation | 'unchecked' | undefined {
     const { property } = this.goal;
     switch (property.kind) {
       case 'leaders':
@@ -114,9 +117,8 @@ export class RunMonitor {
       case 'stale':
         return findStaleRead(trial);
       case 'expect':
-        return property.subject === 'cluster' && isHealthyAndQuiescent(trial)
-          ? checkExpectation(trial, property, this.expectations)
-          : undefined;
+        if (property.subject === 'result') return undefined;
+        return isHealthyAndQuiescent(trial) ? checkExpectation(trial, property, this.expectations) : 'unchecked';
       case 'model':
         return this.checkModel(trial, property);
       default:
@@ -127,15 +129,15 @@ export class RunMonitor {
   private checkModel(
     trial: Trial,
     { model, bound }: Extract<HuntProperty, { kind: 'model' }>,
-  ): GoalViolation | undefined {
+  ): GoalViolation | 'unchecked' | undefined {
     const operations = operationHistoryOf(trial.state);
     // Single-value models do not apply to reads that return siblings, and `check` rejects such
     // histories.
-    if (operations.some(({ siblings }) => siblings === true)) return undefined;
+    if (operations.some(({ siblings }) => siblings === true)) return 'unchecked';
 
     const options = bound === undefined ? { steps: MAX_CHECKER_STEPS } : { steps: MAX_CHECKER_STEPS, bound };
     const { valid, witness = [], reason } = checkOperations(model, operations, options);
-    if (valid !== false) return undefined;
+    if (valid !== false) return valid === true ? undefined : 'unchecked';
 
     // A read before quiescence does not prove a loss, because a later read may still see the write.
     const lastOp = maxOf(
@@ -143,7 +145,7 @@ export class RunMonitor {
       0,
     );
     const endsAfterQuiescence = this.quiescentSince !== undefined && lastOp > this.quiescentSince;
-    if (model.eventual === true && !endsAfterQuiescence) return undefined;
+    if (model.eventual === true && !endsAfterQuiescence) return 'unchecked';
 
     const unit = model.bound === 'us' ? 'us' : '';
     const name = bound === undefined ? model.name : `${model.name}=${bound}${unit}`;
@@ -208,8 +210,9 @@ function checkExpectation(
   trial: Trial,
   { line, args, ending }: Extract<HuntProperty, { kind: 'expect' }>,
   expectations: ExpectationChecker,
-): GoalViolation | undefined {
+): GoalViolation | 'unchecked' | undefined {
   const finding = expectations.check(trial.readOnlyContext(line), args);
-  if (isProblem(finding) || finding.held !== false) return undefined;
+  if (isProblem(finding) || finding.held === undefined) return 'unchecked';
+  if (finding.held) return undefined;
   return { reason: finding.actual, ending: [ending], length: trial.lines.length };
 }

@@ -97,6 +97,7 @@ describe('hunt results', () => {
     faults: 1,
     inconclusive: false,
     rejected: false,
+    unchecked: false,
     found: undefined,
     ...overrides,
   });
@@ -167,6 +168,7 @@ describe('hunt results', () => {
       faults: 0,
       inconclusive: 2,
       rejected: 0,
+      unchecked: 0,
     };
     expect(isProblem(hunt) ? '' : describeSearchEffort(hunt, tally)).toBe(
       'tried with seed 1: 1 operation, no faults, 12,345,678 events, 1 h of virtual time; 2 runs exceeded 40,000 events and were inconclusive',

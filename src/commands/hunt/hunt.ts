@@ -148,8 +148,10 @@ export const huntCommand: Command<HuntArgs> = {
   parse: parseArgs,
   *run(context: CommandContext, { property, options }) {
     const { state } = context;
+    // The caller's own settings, such as cqlsh's `CONSISTENCY`, become those of every client.
+    const caller = state.clients.get(context.statement.client?.name.text ?? state.currentClient);
     // The arguments of `use`. Each run has its own seed.
-    const cluster = formatUseCommand({ ...state.setup, options: state.options })
+    const cluster = formatUseCommand({ ...state.setup, options: { ...state.options, ...caller?.options } })
       .replace(/^use /, '')
       .replace(/ seed=\d+$/, '');
     const { trackedWrites, offloadHunt } = context.session.capabilities;
