@@ -70,7 +70,7 @@ function evaluateModel(
   const verdict = checkSessionHistorySync(context.state, requested, operations);
   const { name } = requested.model;
   if (verdict.valid === 'undecided')
-    return { holds: false, actual: `undecided: ${verdict.reason ?? 'the step budget ran out'}` };
+    return { holds: false, inapplicable: true, actual: `undecided: ${verdict.reason ?? 'the step budget ran out'}` };
 
   const actual = `${name} ${verdict.valid ? 'holds' : 'is violated'}`;
   const hint = describeLossDisagreement(context.state, verdict);

@@ -1,7 +1,11 @@
 import { groupBy } from '../../core/arrays.ts';
 import { compareNumbers } from '../../core/order.ts';
+import { formatCount } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import { type Command, type CommandContext, synchronousCommand } from '../../session/command.ts';
+import { operationHistoryOf } from '../../session/history-operations.ts';
+import { findUpdatesMissedBy, isUnmarkedRead } from '../../session/missed-writes.ts';
+import type { SessionState } from '../../session/state.ts';
 import { type Line, type TableColumn, textBlock } from '../../view/block.ts';
 import type { OperationStats, ResultRecord } from '../../view/view-model.ts';
 import { noArgumentsParser } from '../arguments.ts';
@@ -21,8 +25,10 @@ export const statsCommand: Command<null> = {
   changes: 'view',
   parse: noArgumentsParser('stats'),
   run: synchronousCommand((context: CommandContext) => {
-    const stats = computeOperationStats([...context.state.results.map.values()], context.state.nodes);
+    const { results, nodes, open } = context.state;
+    const stats = computeOperationStats(markStaleReads(context.state, [...results.map.values()]), nodes);
     if (stats.length === 0) return { blocks: [textBlock(['no client operation has finished yet'])] };
+    const pending = `${formatCount(open.size, 'operation')} still pending and not counted`;
     const columns = COLUMNS.filter(({ isShown }) => isShown === undefined || stats.some(isShown));
     return {
       blocks: [
@@ -31,11 +37,20 @@ export const statsCommand: Command<null> = {
           columns: columns.map(({ title, align }): TableColumn => ({ title, align })),
           rows: stats.map((group) => columns.map(({ format }): Line => [format(group)])),
         },
+        ...(open.size === 0 ? [] : [textBlock([pending])]),
       ],
       row: { stats },
     };
   }),
 };
+
+/** The session marks only the reads of a single value. This decides those of counters, sets and lists, as `expect` does. */
+function markStaleReads(state: SessionState, rows: readonly ResultRecord[]): readonly ResultRecord[] {
+  const history = operationHistoryOf(state);
+  return rows.map((row) =>
+    isUnmarkedRead(row) ? { ...row, stale: findUpdatesMissedBy(state, row.n, undefined, history).length > 0 } : row,
+  );
+}
 
 /**
  * Groups results by kind, level, node and client. Kinds and levels are sorted by first use, and
