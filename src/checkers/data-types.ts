@@ -153,7 +153,7 @@ function treatReadsAsSingleValues({ collection, single, map }: KeyUsage, k: numb
  * registers.
  */
 function transactionUsageOf(
-  { count, effect, keys, dictionary }: HistoryColumns,
+  { count, effect, keys, dictionary, expected }: HistoryColumns,
   { f, value }: TransactionColumns,
 ): KeyUsage {
   let effects = 0;
@@ -170,12 +170,15 @@ function transactionUsageOf(
     else if (value[m] !== NO_VALUE) hasSingleRead = true;
   }
 
+  // If there are writes, a collection that was read may be the value of a register.
+  const hasLists = hasAppend || (hasCollectionRead && !hasWrite);
+  const hasConstraints = expected.some((code) => code !== NO_VALUE);
+
   const forAllKeys = (flag: boolean): Uint8Array => new Uint8Array(keys.length).fill(flag ? 1 : 0);
   return {
     effects: new Int32Array(keys.length).fill(effects),
-    // If there are writes, a collection that was read may be the value of a register.
-    collection: forAllKeys(hasAppend || (hasCollectionRead && !hasWrite)),
-    single: forAllKeys(hasWrite || hasSingleRead),
+    collection: forAllKeys(hasLists),
+    single: forAllKeys(hasWrite || hasSingleRead || (hasConstraints && !hasLists)),
     map: forAllKeys(false),
   };
 }

@@ -1,11 +1,22 @@
+import { Problem } from '../core/problem.ts';
 import { NO_VALUE, type ValueDictionary } from './value-dictionary.ts';
 
 /**
  * What a transaction knew about a key's value, beyond what its reads and writes can express. It held after the first
  * `position` of them. A `cas` that failed its comparison gives `is-not`. A counter's 0 is recorded as no value, because
- * an increment cannot tell the two apart, so `is` follows each other read or write of either.
+ * an increment cannot tell the two apart, so `is` follows each other read or write of either. An `add` is an increment by
+ * `value` that has no recorded read, because its outcome is unknown or its sum is not exact.
  */
-export type Constraint<Value = number> = readonly [position: number, f: 'is' | 'is-not', key: string, value: Value];
+export type Constraint<Value = number> = readonly [
+  position: number,
+  f: (typeof KINDS)[number],
+  key: string,
+  value: Value,
+];
+
+const KINDS = ['is', 'is-not', 'add'] as const;
+/** A constraint in any notation, or what PowerShell leaves of a list in a CSV file. */
+const RESEMBLES_CONSTRAINT = /\d\W+(is|is.?not|add)\W|is-not|System\.Object\[\]/;
 
 /** Interns a transaction's constraints as one value, which its row stores in the `expected` column. */
 export function encodeConstraints(dictionary: ValueDictionary, constraints: readonly Constraint[]): number {
@@ -15,12 +26,30 @@ export function encodeConstraints(dictionary: ValueDictionary, constraints: read
   return dictionary.ofCollection(constraints.map(encode));
 }
 
-/** Also reads the value of a parsed `constraints` field. Anything of another shape is another tool's, and is ignored. */
+/** Also reads the value of a parsed `constraints` field. It skips anything of another shape. */
 export function decodeConstraints(dictionary: ValueDictionary, code: number): readonly Constraint[] {
   return Array.from(dictionary.elements(code) ?? []).flatMap((entry): readonly Constraint[] => {
     const parts = Array.from(dictionary.elements(entry) ?? []);
     const [position, name, key] = parts.map((part) => dictionary.text(part) ?? 'nil');
-    const f = (['is', 'is-not'] as const).find((word) => name === word || name === `:${word}`);
+    const f = KINDS.find((word) => name === word || name === `:${word}`);
     return f === undefined || parts.length !== 4 ? [] : [[Number(position), f, key, parts[3]]];
   });
+}
+
+/**
+ * Refuses a parsed `constraints` field that is ours but damaged, because the verdict depends on it. Another tool's is
+ * ignored. `length` is the number of the transaction's reads and writes, and undefined for any other operation.
+ */
+export function validateConstraints(dictionary: ValueDictionary, code: number, length?: number): Problem | undefined {
+  const constraints = decodeConstraints(dictionary, code);
+  if (constraints.length === 0 && !RESEMBLES_CONSTRAINT.test(dictionary.text(code) ?? '')) return undefined;
+
+  const remedy = 'check the original history, or print it again with `history --json` or `history --edn`';
+  if (length === undefined) return new Problem('this operation has "constraints", but is not a transaction', remedy);
+  if (constraints.length !== dictionary.elements(code)?.length)
+    return new Problem('"constraints" is not a list of a position, is or is-not, a key and a value for each', remedy);
+  const hasPlace = ([position]: Constraint): boolean =>
+    Number.isInteger(position) && position >= 0 && position <= length;
+  if (constraints.every(hasPlace)) return undefined;
+  return new Problem(`a constraint's position must be from 0 to ${length}, the number of reads and writes`, remedy);
 }

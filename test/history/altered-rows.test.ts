@@ -72,6 +72,25 @@ it('is undecided about a failed `cas x none` in the rows of 1.2.5', () => {
 });
 
 it.each([
+  ['use postgresql; partition a; set y 10 @a; promote b; delete y @b', false],
+  ['use rdbms isolation=repeatable-read; begin; read x; ben: set x 1; delete x; commit; read x', true],
+  ['use postgresql; set y 10; delete y; delete y; read y', true],
+  ['use postgresql a b; set x 0; begin; set x 1; commit @b; commit; read x', true],
+  ['use postgresql a b; set x 0; begin; set x 1; commit @b; ben: read x', true],
+])('keeps the verdict in the rows of 1.2.7, which mark no empty delete or unsent commit: %s', (script, valid) => {
+  const rows = rowsOf(script);
+  expect(rows.some(({ history }) => history !== undefined)).toBe(true);
+  expect(checkRows(rows).valid).toBe(valid);
+  expect(checkRows(rows.map(({ history, ...row }) => row)).valid).toBe(valid);
+});
+
+it.each(['commit', 'rollback'])('refuses such rows if the client left the transaction after an unsent %s', (verb) => {
+  const rows = rowsOf(`use mysql a b; set x 0; begin; set x 1; ${verb} @b; begin; rollback; read x`);
+  expect(checkRows(rows).valid).toBe(true);
+  expect(() => checkRows(rows.map(({ history, ...row }) => row))).toThrow(/never sent.*run the script again/s);
+});
+
+it.each([
   ['use riak; set x 1; settle; set x 2; read x', "['1', '2']"],
   ['use riak; set x 1; settle; set x 2; read x', '1,2'],
   ['use kafka; append s p; read s', 'System.Object[]'],

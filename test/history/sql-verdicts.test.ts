@@ -3,7 +3,6 @@ import { findModel } from '../../src/checkers/index.ts';
 import { checkSessionHistorySync } from '../../src/commands/check/session-history.ts';
 import { formatJsonRow } from '../../src/frontends/run/jsonl.ts';
 import { formatEdnHistory, formatJsonHistory } from '../../src/history/serialize.ts';
-import { findUnknownSums } from '../../src/history/unknown-sums.ts';
 import { check } from '../../src/library/index.ts';
 import { executeVerbatim, openSeededSession } from '../harness/session-scripts.ts';
 import { runJobToCompletion } from '../harness/transcripts.ts';
@@ -28,6 +27,7 @@ const UNTRACKED_CAS =
 const RECREATED_ROW = 'set x 0; begin; read x; ben: delete x; add x 2; commit; read x';
 const FAILOVER = 'use postgresql; begin; read y; commit; partition a; set x 1 @a; promote b';
 const LAGGING = 'use postgresql; begin; set x 5; commit; settle; partition c; set x 7';
+const COUNTED = 'use mysql a b c; begin; add x 1; commit; settle; partition c; add x 1';
 const UNANSWERED = 'bo: read y; delay a -> bo 5s; bo: add x 1 timeout=1s';
 
 it.each([
@@ -68,6 +68,14 @@ it.each([
   [`${LAGGING}; ${UNANSWERED}; read x; add x 1; cas x 7 0`, LEVELS[0]],
   [`${LAGGING}; ${UNANSWERED}; bo: add x -3 timeout=1s; read x`, LEVELS[0]],
   [`${LAGGING}; delete x; ${UNANSWERED}; read x`, LEVELS[0]],
+  // Such an increment cannot have found a count that was overwritten before it began.
+  [`${COUNTED}; ${UNANSWERED}; read x@c`, 'serializable'],
+  [`${COUNTED}; ${UNANSWERED}; read x@a`, LEVELS[0]],
+  [`${COUNTED}; ${UNANSWERED}; read x@a; cas x 2 0`, LEVELS[0]],
+  [`${COUNTED}; ${UNANSWERED}; cas x 2 0; read x@c`, 'serializable'],
+  // It leaves 0, and never no value.
+  [`use mysql a b c; begin; read y; commit; partition c; set x -1; ${UNANSWERED}; read x@a`, LEVELS[0]],
+  [`use mysql a b c; begin; read y; commit; partition c; set x -1; ${UNANSWERED}; read x@c`, 'serializable'],
 ])('%s is at most %s', (script, strongest) => {
   const { own, json, edn, rows } = run(script);
   const expected = LEVELS.map((_, i) => i >= LEVELS.indexOf(strongest));
@@ -92,23 +100,43 @@ it('keeps the verdict of a long history that has one failed comparison', () => {
   expect(run(['set x 0; cas x none 1', ...rounds].join('; ')).own).toEqual(LEVELS.map(() => true));
 });
 
-it("ignores another tool's constraints", () => {
-  const write = '{:process 0, :type :ok, :f :txn, :value [[:w "x" 1]], :constraints [:unique [1 2 3 4]]}';
-  expect(check(write).valid).toBe(true);
+it('says what it has assumed of an unknown increment, and cites it', () => {
+  const [{ reason, witness }] = check(run(`${COUNTED}; ${UNANSWERED}; read x@a; read x@c`).edn).models;
+  expect(reason).toMatch(/^G-single-realtime: .*; this assumes one possible outcome of the unknown increments/);
+  expect(witness.map(({ id }) => id)).toContain(4);
 });
 
-it('does not go through all statements for each key with an unknown increment', () => {
-  const keys = 200;
-  let visits = 0;
-  const statements = Array.from({ length: keys }, (_, i) => ({
-    effect: 'add',
-    status: 'unknown',
-    value: 1,
-    get key() {
-      visits++;
-      return `k${i}`;
-    },
-  }));
-  expect(findUnknownSums(statements, () => []).size).toBe(keys);
-  expect(visits).toBeLessThan(10 * keys);
+it('proves a long history valid, with many unknown increments', () => {
+  const round = (i) => `${UNANSWERED.replaceAll('bo', `bo${i}`)}; add x 1; read x`;
+  const rounds = Array.from({ length: 12 }, (_, i) => round(i));
+  expect(run([COUNTED, ...rounds].join('; ')).own).toEqual(LEVELS.map(() => true));
+});
+
+it('is undecided if the unknown increments have too many sums, unless another read shows a violation', () => {
+  const add = (i) => UNANSWERED.replaceAll('bo', `bo${i}`).replace('x 1', `x ${2 ** i}`);
+  const script = [COUNTED, 'set z 1', ...Array.from({ length: 9 }, (_, i) => add(i)), 'read x@a'].join('; ');
+  expect(check(run(script).json).models).toMatchObject([
+    { valid: 'unknown', reason: expect.stringMatching(/too many/) },
+  ]);
+  expect(check(run(`${script}; read z@c`).json).valid).toBe(false);
+});
+
+it.each([
+  'set x 9007199254740992; add x 1; set x 9007199254740993; read x',
+  'set x 9007199254740993; add x -5; read x',
+  'set x -9007199254740992; begin; add x -1; read x; commit',
+  'set x 0.1; add x 1; read x',
+  `set x 9007199254740992; ${UNANSWERED}; read x`,
+])('is undecided about a sum that is not exact, unless another read shows a violation: %s', (statements) => {
+  const script = `use mysql a b c; begin; read y; commit; partition c; set z 1; ${statements}`;
+  const { own, json, edn } = run(script);
+  expect(own).toEqual(LEVELS.map(() => 'undecided'));
+  for (const text of [json, edn])
+    expect(check(text).models).toMatchObject([{ valid: 'unknown', reason: expect.stringContaining('below 2^53') }]);
+  expect(run(`${script}; read z@c`).own[0]).toBe(false);
+});
+
+it('compares large integers exactly if nothing is added to them', () => {
+  const script = 'use mysql a b c; begin; set x 9007199254740992; commit; settle; partition c; set x 9007199254740993';
+  expect(['a', 'c'].map((node) => check(run(`${script}; read x@${node}`).json).valid)).toEqual([true, false]);
 });

@@ -4,8 +4,10 @@ import { FAIL, type HistoryColumns, OK, READ, type TransactionColumns, WRITE } f
 import { type Constraint, decodeConstraints } from '../../history/constraints.ts';
 import { MicroOperationBuffer } from '../../history/storage/micro-operations.ts';
 import { NO_VALUE, ValueDictionary } from '../../history/value-dictionary.ts';
+import { swapInitialValue } from '../initial-values.ts';
 import type { ConsistencyModel, SearchLimit, TypedHistory } from '../model.ts';
 import { undecidedAt } from '../shared/search-limits.ts';
+import { withUnknownSums } from './unknown-sums.ts';
 
 // The checkers know only reads and writes, so each constraint becomes a read of a private key. Every write of the real
 // key also writes its private keys, which therefore have the same versions. For "x is not 5":
@@ -41,11 +43,24 @@ interface Translation {
 
 /** Makes a checker of transactions respect their constraints. Its verdicts never show a private key. */
 export function withConstraints(check: ConsistencyModel['check']): ConsistencyModel['check'] {
+  const checkRegisters = withUnknownSums(withValueConstraints(check));
   return function* (recorded, options) {
-    const { columns, types } = recorded;
+    if (!hasConstraints(recorded.columns)) return yield* check(recorded, options);
+    if (recorded.types[0].name === 'rw-register') return yield* checkRegisters(recorded, options);
+
+    const verdict = yield* check(recorded, options);
+    if (verdict.valid !== true) return verdict;
+    return { valid: 'undecided', reason: '"constraints" are checked only on registers, and these keys are lists' };
+  };
+}
+
+const hasConstraints = ({ expected }: HistoryColumns): boolean => expected.some((code) => code !== NO_VALUE);
+
+function withValueConstraints(check: ConsistencyModel['check']): ConsistencyModel['check'] {
+  return function* (recorded, options) {
+    const { columns } = recorded;
     const { transactions } = columns;
-    const hasConstraints = types[0]?.name === 'rw-register' && columns.expected.some((code) => code !== NO_VALUE);
-    if (transactions === undefined || !hasConstraints) return yield* check(recorded, options);
+    if (transactions === undefined || !hasConstraints(columns)) return yield* check(recorded, options);
 
     const constraints = Array.from(columns.expected, (code) => listConstraints(columns, code));
     const guessed = translate(recorded, transactions, constraints, toLikelyReads(columns, transactions));
@@ -67,12 +82,9 @@ export function withConstraints(check: ConsistencyModel['check']): ConsistencyMo
   };
 }
 
-/** Decodes a row's constraints, and changes their values as `swapInitialValues` has changed the history's. */
-function listConstraints({ dictionary, initial }: HistoryColumns, code: number): readonly Constraint[] {
-  return decodeConstraints(dictionary, code).map(([position, f, key, value]) => {
-    if (value === (initial?.get(key) ?? NO_VALUE)) return [position, f, key, NO_VALUE];
-    return [position, f, key, value === NO_VALUE ? dictionary.ofPrinted('nil') : value];
-  });
+function listConstraints(columns: HistoryColumns, code: number): readonly Constraint[] {
+  const constraints = decodeConstraints(columns.dictionary, code);
+  return constraints.map(([position, f, key, value]) => [position, f, key, swapInitialValue(columns, key, value)]);
 }
 
 /** Undefined if a constraint has no read, or the result would be too large. */
@@ -92,7 +104,8 @@ function translate(
       const m = from[row] + position - 1;
       if (position > 0) micro.push(f[m], key[m], value[m]);
       if (position > 0 && f[m] === WRITE) {
-        const exact = following.find(([, relation]) => relation === 'is')?.[3] ?? value[m];
+        const exact =
+          following.find(([, relation, name]) => relation === 'is' && name === keys[key[m]])?.[3] ?? value[m];
         for (const write of writesFor(keys[key[m]], exact)) micro.push(WRITE, ...write);
       }
       for (const read of following.map((constraint) => readFor(constraint, row))) {
@@ -112,10 +125,8 @@ function translate(
 
 /** Prefers the transaction's own last value of the key, then that at its start, and then that at its end. */
 function toLikelyReads(columns: HistoryColumns, { from, f, key, value }: TransactionColumns): Translation {
-  const { status, call, ret } = columns;
-  // The last key stands for all that are only compared, and so never have a value.
-  const keys = [...columns.keys, ''];
-  const indexOfKey = new Map(columns.keys.map((name, k) => [name, k]));
+  const { status, call, ret, keys } = columns;
+  const indexOfKey = new Map(keys.map((name, k) => [name, k]));
   const returnsByKey = new Map<number, number[]>();
   const valuesByKey = new Map<number, number[]>();
   const committed = [...status.keys()].filter((row) => status[row] === OK).sort((a, b) => ret[a] - ret[b]);
@@ -128,7 +139,7 @@ function toLikelyReads(columns: HistoryColumns, { from, f, key, value }: Transac
 
   function readFor([position, relation, name, excluded]: Constraint, row: number): Access | undefined {
     if (relation === 'is') return undefined;
-    const k = indexOfKey.get(name) ?? keys.length - 1;
+    const k = indexOfKey.get(name) as number;
     const valueAt = (rank: number): number =>
       valuesByKey.get(k)?.[lowerBound(returnsByKey.get(k) ?? [], rank) - 1] ?? NO_VALUE;
     const own = key.subarray(from[row], from[row] + position).lastIndexOf(k);
@@ -173,11 +184,12 @@ function toPrivateKeys(columns: HistoryColumns, constraints: readonly Constraint
   };
 }
 
-function explain({ id, expected, dictionary, transactions }: HistoryColumns, witness: readonly number[]): string {
+function explain({ id, expected, dictionary, keys, transactions }: HistoryColumns, witness: readonly number[]): string {
   function describe(row: number, [position, relation, key, code]: Constraint): string {
     const value = dictionary.text(code) ?? 'nil';
     if (relation === 'is-not') return `#${id[row]} found that ${key} was not ${value}`;
-    const isWrite = transactions?.f[transactions.from[row] + position - 1] === WRITE;
+    const m = (transactions?.from[row] ?? 0) + position - 1;
+    const isWrite = position > 0 && transactions?.f[m] === WRITE && keys[transactions.key[m]] === key;
     return isWrite ? `#${id[row]} wrote ${value} to ${key}` : `#${id[row]} read ${value} from ${key}`;
   }
 

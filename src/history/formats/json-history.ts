@@ -360,7 +360,7 @@ export class JsonHistoryParser {
     builder.setRemainders(index, record.callRemainder, record.returnRemainder);
     if (row.effect === DEQUEUE && this.events.parsed.f === DRAIN_OPERATION) builder.drains.add(index);
     if (status !== UNKNOWN) builder.setReturnTime(index, builder.atUs + Math.round(record.tookMs * 1000));
-    return PARSED;
+    return this.events.attachConstraints(index, record.from);
   }
 
   /** Reports an error in the current object. */

@@ -8,6 +8,7 @@ import {
   takesValueFromCompletion,
 } from '../classify-operations.ts';
 import { ADD, CAS, CAS_MISMATCH, DEQUEUE, FAIL, OK, OTHER, REMOVE, TXN, UNKNOWN } from '../columns.ts';
+import { decodeConstraints, validateConstraints } from '../constraints.ts';
 import type { HistoryBuilder, HistoryRow } from '../storage/builder.ts';
 import { type ByteCursor, decodeUtf8, PARSE_ERROR, PARSED } from '../syntax/cursor.ts';
 import { NumberParser } from '../syntax/number-parser.ts';
@@ -89,7 +90,7 @@ export class EventParser {
   private atUs = Number.NaN;
   /** True if the event is a `cas` that found an unexpected value. */
   casMismatch = false;
-  private constraints = NO_VALUE;
+  constraints = NO_VALUE;
 
   // What earlier events have shown.
 
@@ -258,6 +259,17 @@ export class EventParser {
     return outcomeOf(this.constraints);
   }
 
+  /** Validates the constraints of the current record, which starts at offset `from`, and gives them to its row. */
+  attachConstraints(row: number, from: number): number {
+    const { builder, cursor, constraints } = this;
+    if (constraints === NO_VALUE) return PARSED;
+    const length = builder.effectOf(row) === TXN ? builder.micro.lengthOf(row) : undefined;
+    const damage = validateConstraints(builder.dictionary, constraints, length);
+    if (damage !== undefined) return cursor.fail(damage.what, damage.remedy ?? '', from, cursor.at);
+    if (decodeConstraints(builder.dictionary, constraints).length > 0) builder.setConstraints(row, constraints);
+    return PARSED;
+  }
+
   /** Like `finishEvent`, for a caller that has itself parsed the fields other than the value. */
   finishEventWith(type: string, process: number, f: string, from: number, casMismatch: boolean): number {
     this.type = EVENT_TYPES.indexOf(type);
@@ -300,6 +312,11 @@ export class EventParser {
 
     const open = this.process === NONE ? NONE : builder.openRowOf(this.process);
     if (builder.drains.has(open) && this.isStepOfDrain()) return this.addStepOfDrain(open, fail);
+    const added = this.addEvent(from, open, fail);
+    return added < 0 ? added : this.attachConstraints(open < 0 ? builder.operations - 1 : open, from);
+  }
+
+  private addEvent(from: number, open: number, fail: Fail): number {
     if (this.type === INVOKE) return this.addInvocation(from, open, fail);
     return open < 0 ? this.addLoneCompletion(from, fail) : this.addCompletion(open, fail);
   }
@@ -353,7 +370,6 @@ export class EventParser {
       );
     }
 
-    if (builder.effectOf(open) === TXN && this.constraints !== NO_VALUE) builder.setConstraints(open, this.constraints);
     const isFailedCas = status === FAIL && builder.effectOf(open) === CAS;
     if (isFailedCas) this.fields.observe('compared', this.casMismatch);
     return this.complete(open, isFailedCas && this.casMismatch ? CAS_MISMATCH : status, fail);
@@ -593,7 +609,6 @@ export class EventParser {
     if (values.key !== NONE) builder.keysInValues = true;
     const process = this.process === NONE ? parser.dictionary.ofPrinted(`the one on line ${line}`) : this.process;
     const key = this.hasKey ? this.key : values.key;
-    const expected = effect === TXN ? this.constraints : values.expected;
-    return { process, effect, key, value: values.value, expected, line, micro: values.micro };
+    return { process, effect, key, value: values.value, expected: values.expected, line, micro: values.micro };
   }
 }

@@ -276,8 +276,12 @@ export class HistoryBuilder {
     if (this.effect[row] === READ && this.dictionary.isCollection(value)) this.collections = true;
   }
 
+  /** Takes a valid `constraints` field. A key is part of the history even if only a constraint names it. */
   setConstraints(row: number, code: number): void {
+    const { dictionary } = this;
     this.expected[row] = code;
+    for (const entry of Array.from(dictionary.elements(code) ?? []))
+      this.internKey(dictionary.elements(entry)?.[2] as number);
   }
 
   /** Completes the open operation in `row`. An unknown outcome leaves it without a return. */

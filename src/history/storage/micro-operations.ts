@@ -52,6 +52,10 @@ export class MicroOperationBuffer {
     for (let m = this.from[row]; m < this.to[row]; m++) if (this.f[m] === READ) this.value[m] = NO_VALUE;
   }
 
+  lengthOf(row: number): number {
+    return this.to[row] - this.from[row];
+  }
+
   hasReads(row: number): boolean {
     return this.f.subarray(this.from[row], this.to[row]).includes(READ);
   }
@@ -67,7 +71,7 @@ export class MicroOperationBuffer {
     dictionary: ValueDictionary,
   ): readonly [string, string] | undefined {
     const { f, key, value } = this;
-    const length = this.to[row] - this.from[row];
+    const length = this.lengthOf(row);
     if (length === 0) return undefined;
     if (length !== this.count - from)
       return [formatCount(length, 'micro-operation'), formatCount(this.count - from, 'micro-operation')];
