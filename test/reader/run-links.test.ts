@@ -53,6 +53,16 @@ describe('#view=player links', () => {
 });
 
 describe('#run= links', () => {
+  it.each([
+    ['cut+a+c;settle;play;heal;read+x@c', []],
+    ['set+x+1;play;read+x;play', ['read x']],
+  ])('opens the player only for a final play in %s', (commands, played) => {
+    const opened: unknown[] = [];
+    const report = ({ blocks }, isReplayed) => isReplayed || opened.push(findPlay(blocks)?.command);
+    Array.from(runLink(openSession(), `#run=use+etcd;${commands}`, report));
+    expect(opened).toEqual(played);
+  });
+
   it('keeps ordinary commands readable', () => {
     expect(encodeRunLink(['use etcd', 'partition a b', 'read x@c'])).toBe('#run=use+etcd;partition+a+b;read+x@c');
   });

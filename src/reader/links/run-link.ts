@@ -25,11 +25,14 @@ interface LinkOutput {
   readonly blocks: readonly Block[];
 }
 
-/** Validates a whole `#run=` fragment, then runs its commands and reports each one's output. */
+/**
+ * Validates a whole `#run=` fragment, then runs its commands and reports each one's output. An output that
+ * `isReplayed` does not open the player. Only a final `play` does, because the cluster may have changed after another.
+ */
 export function* runLink(
   session: SessionApi,
   fragment: string,
-  report: (output: LinkOutput) => void,
+  report: (output: LinkOutput, isReplayed?: boolean) => void,
   maxSlices: number = MAX_SLICES,
 ): Task<void> {
   const parsed = parseLink(session, fragment);
@@ -47,10 +50,10 @@ export function* runLink(
     }
     unreported.push({ command, numbers: result.numbers, blocks: result.blocks });
     // A link that ends in `play` holds its output back, which would show the outcome before the player opens.
-    if (!parsed.endsInPlay) unreported.splice(0).forEach(report);
+    if (!parsed.endsInPlay) for (const output of unreported.splice(0)) report(output, true);
     yield;
   }
-  unreported.forEach(report);
+  for (const output of unreported) report(output, output !== unreported.at(-1));
 }
 
 /** The only output of a player link: its last `play`, or the command that prevented it. */
