@@ -1,5 +1,6 @@
 import { type ReactNode, useMemo, useState } from 'react';
 import { slugsOfAnswers } from '../../../reader/progress/edits.ts';
+import { cleanName } from '../../../reader/progress/transfer.ts';
 import { useBook } from '../book-context.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { NewReaderButton } from '../parts/reader-choice.tsx';
@@ -27,7 +28,7 @@ function reserveHeight(line: HTMLDivElement): () => void {
  */
 export function ReaderLine(): ReactNode {
   const { progress, chapters } = useBook().state;
-  const { knownName, loadReaders } = useSavedBook();
+  const { name, loadReaders } = useSavedBook();
   const [readers] = useState(loadReaders);
   const answers = useMemo(() => slugsOfAnswers(progress, chapters).length, [progress, chapters]);
   const [earlierAnswers] = useState(answers);
@@ -35,7 +36,7 @@ export function ReaderLine(): ReactNode {
   if (isHidden || answers > earlierAnswers || !readers.some(({ hasWork }) => hasWork)) return null;
 
   const isInUse = readers.some(({ isCurrent, hasWork }) => isCurrent && hasWork);
-  const owner = knownName === undefined ? 'Earlier' : `${knownName}’s`;
+  const owner = cleanName(name) === undefined ? 'Earlier' : `${cleanName(name)}’s`;
   return (
     <div ref={reserveHeight} className="reader-line">
       <span role="status">{isInUse ? `${owner} work is open. Not yours?` : 'You are a new reader.'}</span>
