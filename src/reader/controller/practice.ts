@@ -17,6 +17,7 @@ import type { Scene } from '../state/page-parts.ts';
 import { createReaderState, isChoiceCorrect, isDecided } from '../state/reader-state.ts';
 import type { BookEffect, BookState, GreetingKind, ReducerResult } from './book-state.ts';
 import { practiceRoundOf, withoutEffects } from './book-state.ts';
+import { shownVerdictOf } from './first-try.ts';
 import { goToLocation, jump, showReading } from './navigation.ts';
 import { WELCOME_BACK } from './start.ts';
 
@@ -86,24 +87,25 @@ export function showQuestion(state: BookState, request: QuestionRequest, questio
 const prefetch = ({ next }: PracticeRound): readonly BookEffect[] =>
   next === undefined ? [] : [{ type: 'prefetch-question', request: next }];
 
-/** Records the result once the current question is decided. Passing it counts as a miss. */
+/** Records the result once the current question is decided, or its first try is wrong. Passing it counts as a miss. */
 export function gradePractice(state: BookState): ReducerResult {
   const { reading, progress, now } = state;
   const practice = practiceRoundOf(state);
   const current = practice?.current;
-  if (
-    practice === undefined ||
-    current === undefined ||
-    current.isCorrect !== undefined ||
-    !isDecided(reading, current.part)
-  )
-    return withoutEffects(state);
+  if (practice === undefined || current === undefined || current.isCorrect !== undefined) return withoutEffects(state);
 
-  const { part, request } = current;
+  const { part, request, isMissed = false } = current;
+  const isOpen = !isDecided(reading, part);
+  const hasJustMissed =
+    !isMissed && part.kind === 'exercise' && part.scoring === 'question' && shownVerdictOf(state, part) === false;
+  if (isOpen && !hasJustMissed) return withoutEffects(state);
+
   const isCorrect = part.kind === 'run' ? isChoiceCorrect(reading, part) === true : reading.solvedExercises.has(part);
-  const round = withAnswer(practice, current, isCorrect);
+  const round: PracticeRound = isOpen
+    ? { ...practice, current: { ...current, isMissed: true } }
+    : withAnswer(practice, current, isCorrect);
   // A contrast comes right after the rule was explained, so it says nothing about recall.
-  const recorded = request.isContrast ? progress : recordAnswer(progress, request.skill, isCorrect, now);
+  const recorded = request.isContrast || isMissed ? progress : recordAnswer(progress, request.skill, isCorrect, now);
   return {
     state: { ...state, activity: { kind: 'practice', round }, progress: recorded },
     effects: round.next === practice.next ? [] : prefetch(round),

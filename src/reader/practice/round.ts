@@ -53,6 +53,8 @@ export interface AskedQuestion {
   readonly number: number;
   /** Undefined until it has been answered or passed. */
   readonly isCorrect?: boolean;
+  /** True once a wrong first try has been recorded. The question stays open for a second. */
+  readonly isMissed?: true;
 }
 
 export function createRound(learner: Learner, options: RoundOptions): PracticeRound | Problem {
