@@ -86,3 +86,20 @@ test('a second tab cannot improve a mark, and Progress agrees with its download'
   const { exercises } = JSON.parse(readFileSync(await file.path(), 'utf8')).progress.chapters['file-week1-md'];
   expect(exercises['guess-what-does-c-retrun']).toMatchObject({ state: 'missed', choice: 1 });
 });
+
+test('a reload after a heading is corrected keeps the task and its command', async () => {
+  const { publish, url, page } = await handOut();
+  const lesson = `${WEEK_1}\n## The partiton heals\n\nTry it.\n\n~~~cap try\nheal\nread x@c\nexpect old\n~~~\n`;
+  publish(lesson);
+  await reopen(page, `${url}#the-partiton-heals`);
+  await page.getByRole('textbox', { name: 'Command', exact: true }).fill('heal');
+  await page.keyboard.press('Enter');
+  const command = page.locator('.log-command', { hasText: 'heal' });
+  await command.waitFor();
+
+  publish(lesson.replace('partiton', 'partition'));
+  await page.reload();
+  await command.waitFor();
+  expect(page.url()).toContain('the-partition-heals');
+  expect(await page.locator('body').innerText()).not.toMatch(/is gone|There is no section/);
+});

@@ -1,4 +1,5 @@
 import { isProblem } from '../../../core/problem.ts';
+import { isHalfSolved } from '../../../reader/controller/attempts.ts';
 import { currentChapter, type VisitedPage } from '../../../reader/controller/book-state.ts';
 import { goBack, isLookingUp } from '../../../reader/controller/navigation.ts';
 import { parseCourseName } from '../../../reader/controller/short-course.ts';
@@ -49,6 +50,8 @@ export function syncBrowserHistory(store: WebStore, hasLanding: boolean): void {
   const visitedPages = new Map<string, VisitedPage>();
   const rememberPage = (): void => {
     const { chapter, reading, panel, activity } = store.state;
+    // A search result opens a page past its questions, which a later visit must still ask.
+    if (isLookingUp(store.state) && !isHalfSolved(store.state)) return;
     if (activity.kind === 'chapter') visitedPages.set(currentHash(store.state), { chapter, reading, panel, activity });
   };
   rememberPage();
@@ -66,7 +69,7 @@ export function syncBrowserHistory(store: WebStore, hasLanding: boolean): void {
 
   // The fragment of the last state that has a history entry. A state with another fragment needs a new entry.
   let shownHash = hashOf(store.state);
-  const isKnown = !isProblem(start) || parseCourseName(linked ?? '') !== undefined;
+  const isKnown = !isProblem(start) || store.state.notice !== start.what;
   // A link to an exercise starts it over, so the URL names its scene and a reload resumes instead.
   if (shownHash !== location.hash && isKnown) writeHistory('replaceState', shownHash);
 
