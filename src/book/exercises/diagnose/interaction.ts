@@ -3,7 +3,7 @@ import { statementsOf } from '../../command-lines.ts';
 import { recordFirstAnswer } from '../../progress.ts';
 import type { ExerciseUpdate, Interaction, Simulation } from '../interaction.ts';
 import { escapeMarkdown } from '../substitution.ts';
-import type { ExerciseInput, ExerciseView, ViewPart } from '../view.ts';
+import type { ExerciseInput, ExerciseView, InputDevice, ViewPart } from '../view.ts';
 import { describeVerdict, HELP_ACTIONS, textParts } from '../view.ts';
 import { FaultyCluster } from './cluster.ts';
 import type { DiagnoseExercise, Fault } from './parse.ts';
@@ -129,7 +129,7 @@ function answer(exercise: DiagnoseExercise, before: DiagnosisState, index: numbe
   };
 }
 
-function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): ExerciseView {
+function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState, device: InputDevice): ExerciseView {
   const { slug, title, question, faults, actual, lesson } = exercise;
   if (state.isBypassed === true)
     return {
@@ -154,13 +154,23 @@ function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): Exerc
 
   const chosen = chosenFault(exercise, state);
   const verdict = describeVerdict(chosen?.text, actual.text, chosen?.text === actual.text);
+  const verdictLines = verdict.map(visibleText).map((line) => escapeMarkdown(line.trim()));
+  const evidence = describeEvidence(state.evidence);
+  const mark = chosen === undefined ? {} : { correct: chosen.text === actual.text };
+  // The web page colours feedback by its mark, so there the actual fault's explanation must be outside it.
+  const outcome: readonly ViewPart[] =
+    device === 'pointer'
+      ? [
+          { kind: 'feedback', markdown: verdictLines.join('  \n'), ...mark },
+          ...textParts(actual.explanation),
+          ...(evidence.length > 0 ? [{ kind: 'figure', block: textBlock(...evidence) } as const] : []),
+        ]
+      : [
+          { kind: 'figure', block: textBlock(...verdict, ...evidence) },
+          { kind: 'feedback', markdown: actual.explanation, ...mark },
+        ];
   const parts: readonly ViewPart[] = [
-    { kind: 'figure', block: textBlock(...verdict, ...describeEvidence(state.evidence)) },
-    {
-      kind: 'feedback',
-      markdown: actual.explanation,
-      ...(chosen === undefined ? {} : { correct: chosen.text === actual.text }),
-    },
+    ...outcome,
     // A presentation shows the lesson after its demonstration.
     ...textParts(state.revealedBy === 'presentation' ? undefined : lesson),
   ];
@@ -169,7 +179,7 @@ function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): Exerc
     question,
     parts,
     actions: [],
-    announcement: [...verdict.map(visibleText).map(escapeMarkdown), actual.explanation],
+    announcement: [...verdictLines, actual.explanation],
   };
 }
 

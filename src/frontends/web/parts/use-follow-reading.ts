@@ -89,5 +89,7 @@ function scrollToShow(page: HTMLElement, part: HTMLElement, hasResult: boolean):
       ? partTop
       : Math.max(partTop, feedback.getBoundingClientRect().top - (bottom - top) * CONTEXT_SHARE);
   const distance = Math.min(unreadTop - top, toEnd);
-  if (distance > 0) scrollPageBy(distance);
+  // Feedback that replaces a list of choices may start above the window.
+  const isFeedbackAbove = feedback !== undefined && feedback.getBoundingClientRect().top < top;
+  if (distance > 0 || isFeedbackAbove) scrollPageBy(distance);
 }

@@ -1,0 +1,85 @@
+import type { Page } from 'playwright-core';
+import { describe, expect, it } from 'vitest';
+import { DESKTOP, exportPage, openPage, SMALL_PHONE, waitUntilReady } from './harness.ts';
+
+const prompt = (page: Page) => page.getByRole('textbox', { name: 'Command', exact: true });
+const heading = (page: Page, name: string) => page.getByRole('heading', { level: 1, name });
+
+describe.each([
+  ['a phone', SMALL_PHONE],
+  ['a desktop', { viewport: DESKTOP }],
+])('on %s', (_, device) => {
+  it('a section that was looked up still asks its question', async () => {
+    const url = await exportPage();
+    const page = await openPage(`${url}#1.1`, device);
+    await page.getByRole('banner').getByRole('button', { name: 'Search' }).click();
+    await page.keyboard.type('fourth node');
+    await page.getByRole('dialog').getByText('Adding a fourth node').first().click();
+    await heading(page, 'Adding a fourth node').waitFor();
+    await page.goBack();
+    await heading(page, 'A healthy cluster').waitFor();
+
+    await page.evaluate('location.hash = "1.8"');
+    await page.locator('.choice:enabled').first().waitFor();
+    await page.reload();
+    await waitUntilReady(page);
+    await page.locator('.choice:enabled').first().waitFor();
+    expect(await page.getByRole('main').innerText()).not.toContain('Correct answer');
+  });
+
+  it('a wrong diagnosis shows its verdict, and only that as the mistake', async () => {
+    const page = await openPage(`${await exportPage()}#lag-diagnosis`, device);
+    if (device === SMALL_PHONE) await page.getByRole('button', { name: 'Go to the prompt' }).click();
+    await prompt(page).fill('set x 1 synchronous_commit=local');
+    await page.keyboard.press('Enter');
+    await page.getByRole('log').getByText('acknowledged').first().waitFor();
+    await page.getByRole('button', { name: 'replay on b is paused' }).press('Enter');
+    await page.getByText('if you were right').waitFor();
+
+    const mistake = page.locator('.feedback[data-correct=false]');
+    expect(await mistake.innerText()).toMatch(/^✗ Your answer: replay on b is paused\s+Correct answer: [^\n]*$/);
+    const isUncovered = (element: Element) => {
+      const { left, top } = element.getBoundingClientRect();
+      return [5, 40].every((down) => element.contains(document.elementFromPoint(left + 20, top + down)));
+    };
+    await expect.poll(() => mistake.evaluate(isUncovered)).toBe(true);
+  });
+
+  it('a link opens the player only if it ends in play', async () => {
+    const url = `${await exportPage()}#run=use+etcd;set+x+1;cut+a+c;settle;play`;
+    const page = await openPage(`${url};heal;read+x@c`, device);
+    await page.locator('.log-command', { hasText: 'read x@c' }).waitFor();
+    expect(await page.locator('.player').count()).toBe(0);
+    await page.goto(url);
+    await page.locator('.player').waitFor();
+  });
+});
+
+it('a second tap on Submit answer ticks no key point, but a later one does', async () => {
+  const page = await openPage(`${await exportPage()}#1.10.1`, SMALL_PHONE);
+  await page.getByLabel('Your answer').fill('c could not reach the others.');
+  const submit = page.getByRole('button', { name: 'Submit answer' });
+  await submit.scrollIntoViewIfNeeded();
+  const { x, y, width, height } = await submit.boundingBox();
+  const spot = [x + width / 2, y + height / 2] as const;
+  // Each tap carries its own time, so that a busy machine cannot stretch the pause between them.
+  const input = await page.context().newCDPSession(page);
+  const start = Date.now() / 1000;
+  async function tapAt(seconds: number): Promise<void> {
+    const timestamp = start + seconds;
+    await input.send('Input.dispatchTouchEvent', {
+      type: 'touchStart',
+      touchPoints: [{ x: spot[0], y: spot[1] }],
+      timestamp,
+    });
+    await input.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [], timestamp });
+  }
+  await tapAt(0);
+  const point = page.locator('.answer-points label').first();
+  await point.evaluate((label, y) => window.scrollBy(0, label.getBoundingClientRect().top + 15 - y), spot[1]);
+  await tapAt(1);
+  await page.waitForTimeout(500);
+  expect(await point.getByRole('checkbox').isChecked()).toBe(false);
+  await tapAt(3);
+  await expect.poll(() => point.getByRole('checkbox').isChecked()).toBe(true);
+});
