@@ -27,6 +27,22 @@ describe.each([
     expect(await page.getByRole('main').innerText()).not.toContain('Correct answer');
   });
 
+  it('Back to the landing page leaves the bookmark where it was', async () => {
+    const page = await openPage(await exportPage(), device);
+    await page.getByRole('link', { name: 'Start reading' }).click();
+    for (const [number, title] of [
+      ['1.1', 'A healthy cluster'],
+      ['1.3', 'The same partition in Cassandra'],
+    ]) {
+      await page.evaluate(`location.hash = "${number}"`);
+      await heading(page, title).waitFor();
+    }
+    while (page.url().includes('#')) await page.goBack();
+    await page.getByRole('link', { name: 'Continue at 1.3' }).waitFor();
+    await page.reload();
+    await page.getByRole('link', { name: 'Continue at 1.3' }).waitFor();
+  });
+
   it('a wrong diagnosis shows its verdict, and only that as the mistake', async () => {
     const page = await openPage(`${await exportPage()}#lag-diagnosis`, device);
     if (device === SMALL_PHONE) await page.getByRole('button', { name: 'Go to the prompt' }).click();

@@ -1,6 +1,7 @@
 import { isProblem } from '../../../core/problem.ts';
 import { isHalfSolved } from '../../../reader/controller/attempts.ts';
 import { currentChapter, type VisitedPage } from '../../../reader/controller/book-state.ts';
+import { bookmarkedLocation } from '../../../reader/controller/locations.ts';
 import { goBack, isLookingUp } from '../../../reader/controller/navigation.ts';
 import { parseCourseName } from '../../../reader/controller/short-course.ts';
 import { isRunLink } from '../../../reader/links/fragment.ts';
@@ -26,6 +27,9 @@ import type { WebStore } from './store.ts';
 //   #run=…             a run link: commands that run in a sandbox of their own (`state.link`)
 //
 // A detour is a visit to a section that the reader has looked up, such as a search result. It moves no bookmark.
+// Nor do Back and Forward, which are told from a link by the state that every entry gets once it has been shown.
+
+const SHOWN_ENTRY = 'shown';
 
 function hashOf(state: PageState): string {
   if (state.view === 'landing') return '';
@@ -35,7 +39,7 @@ function hashOf(state: PageState): string {
 
 function writeHistory(method: 'pushState' | 'replaceState', hash: string, isDetour: boolean = false): void {
   try {
-    history[method](isDetour ? DETOUR_ENTRY : null, '', hash);
+    history[method](isDetour ? DETOUR_ENTRY : SHOWN_ENTRY, '', hash);
   } catch {
     // A browser may refuse in a sandboxed frame, or after many calls. Only the URL falls behind.
   }
@@ -71,7 +75,7 @@ export function syncBrowserHistory(store: WebStore, hasLanding: boolean): void {
   let shownHash = hashOf(store.state);
   const isKnown = !isProblem(start) || store.state.notice !== start.what;
   // A link to an exercise starts it over, so the URL names its scene and a reload resumes instead.
-  if (shownHash !== location.hash && isKnown) writeHistory('replaceState', shownHash);
+  if (isKnown && (shownHash !== location.hash || history.state === null)) writeHistory('replaceState', shownHash);
 
   store.subscribe(() => {
     const hash = hashOf(store.state);
@@ -84,10 +88,15 @@ export function syncBrowserHistory(store: WebStore, hasLanding: boolean): void {
   // The store calls the listener above only after this one has updated `shownHash`, so it adds no second entry.
   window.addEventListener('hashchange', () => {
     const name = linkedName(location.hash);
+    const { chapters, progress, reading } = store.state;
+    // The landing page goes on from the bookmark, not from a page that Back has passed through.
+    if (hasLanding && location.hash === '' && reading.revisitedAt !== undefined)
+      openPlace(store, sceneHash(chapters, bookmarkedLocation(chapters, progress.at)).slice(1), visitedPages);
+
     if (name === undefined) openView(store, hasLanding);
     else openPlace(store, name, visitedPages);
     shownHash = hashOf(store.state);
-    if (shownHash !== location.hash) writeHistory('replaceState', shownHash);
+    if (shownHash !== location.hash || history.state === null) writeHistory('replaceState', shownHash);
   });
 }
 
@@ -134,5 +143,5 @@ function openPlace(store: WebStore, name: string, visitedPages: ReadonlyMap<stri
   if (state.running !== undefined) store.dispatch({ type: 'cancel-command' });
   // A link to a whole scene finds it as it was left. A link to one of its parts opens it afresh.
   const visited = place.part === undefined ? visitedPages.get(sceneHash(state.chapters, place)) : undefined;
-  store.dispatch({ type: 'follow-link', location: place, visited });
+  store.dispatch({ type: 'follow-link', location: { ...place, isRevisit: history.state !== null }, visited });
 }
