@@ -62,7 +62,7 @@ function markPaste(events: readonly InputEvent[], firstWords: number, lastWords:
 
 /**
  * A chunk with control keys may have been typed ahead, so they stay keys. Its lines of words are
- * still marked, so that the second line of a written answer cannot run as a command.
+ * still marked, so that a pasted blank line cannot submit a draft or turn the page.
  */
 function markInnerLineEnds(events: readonly InputEvent[], lastWords: number): readonly InputEvent[] {
   let lineHasWords = false;

@@ -10,7 +10,6 @@ import { addToHistory } from '../../terminal/command-history.ts';
 import { applyBookAction } from './book-actions.ts';
 import { hasMoreBelow, showDraft } from './scroll.ts';
 import type { TuiResult, TuiState } from './tui-state.ts';
-import { asOneLine } from './typed-answer.ts';
 
 // What the keys do beside a draft, which is a written answer that has not been submitted.
 //
@@ -33,7 +32,9 @@ export function pendingDraftOf(state: TuiState): string | undefined {
 export function handleEmptyLine(state: TuiState, submits: boolean): TuiResult | undefined {
   if (pendingDraftOf(state) === undefined) return undefined;
   if (submits) return applyBookAction(state, { type: 'submit-line', line: 'submit' });
-  return hasMoreBelow(state) ? undefined : withoutEffects({ ...showDraft(state), enterSubmits: true, notice: ASK });
+  return hasMoreBelow(state)
+    ? undefined
+    : withoutEffects({ ...showDraft(state), enterSubmits: true, canRecallLine: false, notice: ASK });
 }
 
 /** Reads on, as Space and `next` do. They neither submit a draft nor leave it behind. */
@@ -63,7 +64,7 @@ export function prepareNextKey(state: TuiState, before: TuiState, line: string, 
   if (!isWrittenExercise(part) || state.presentation !== undefined) return state;
 
   if (kind === 'undo') {
-    const added = asOneLine(lastChangeOf(before)?.added ?? '');
+    const added = lastChangeOf(before)?.added ?? '';
     const editor = { ...state.editor, history: addToHistory(state.editor.history, [added]) };
     return { ...state, editor, canRecallLine: added !== '' };
   }
