@@ -41,6 +41,7 @@ export function decodeConstraints(dictionary: ValueDictionary, code: number): re
  * ignored. `length` is the number of the transaction's reads and writes, and undefined for any other operation.
  */
 export function validateConstraints(dictionary: ValueDictionary, code: number, length?: number): Problem | undefined {
+  if (code === NO_VALUE) return undefined;
   const constraints = decodeConstraints(dictionary, code);
   if (constraints.length === 0 && !RESEMBLES_CONSTRAINT.test(dictionary.text(code) ?? '')) return undefined;
 
