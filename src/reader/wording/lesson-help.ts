@@ -5,6 +5,7 @@ import { renderGuidance } from '../../commands/prompt/interpret.ts';
 import { capitalize } from '../../core/text.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
 import { termAndAliases } from '../../glossary/glossary.ts';
+import { systems } from '../../systems/index.ts';
 import { styled, textBlock } from '../../view/block.ts';
 import { type BookState, type CommandLogEntry, currentChapter, practiceRoundOf } from '../controller/book-state.ts';
 import { openQuestionOf } from '../controller/disclosure.ts';
@@ -99,11 +100,21 @@ function findTerms(
     // The level ANY is not the word "any", and a word that has not been taught has its everyday meaning.
     const isOnPage = (name: string): boolean => [name, capitalize(name)].some((form) => text.includes(form));
     const isTaught = age(entry) < passed.length;
+    const isOwnChapter = Number.parseInt(entry.section, 10) === Number.parseInt(passed[0]?.number ?? '', 10);
+    const applies = (name: string): boolean => isOwnChapter || !abbreviatesOtherSystem(entry, name, text);
     const looksTechnical = (name: string): boolean => /[ A-Z]/.test(name);
-    return termAndAliases(entry).some((name) => isOnPage(name) && (isTaught || looksTechnical(name)));
+    return termAndAliases(entry).some((name) => isOnPage(name) && applies(name) && (isTaught || looksTechnical(name)));
   };
   return [...new Set(glossary.mentionedIn(text))]
     .filter(isHelpful)
     .sort((a, b) => age(a) - age(b))
     .slice(0, MAX_TERMS);
+}
+
+/** True for "worker", which is short for Kubernetes' "worker node", if `text` does not name Kubernetes. */
+function abbreviatesOtherSystem({ term, definition }: GlossaryEntry, name: string, text: string): boolean {
+  const [firstSentence] = definition.split('. ');
+  const [owner, other] = systems.filter(({ title }) => `${term} ${firstSentence}`.includes(title));
+  const isShortened = name !== term && term.split(' ').includes(name);
+  return isShortened && owner !== undefined && other === undefined && !text.includes(owner.title);
 }
