@@ -109,9 +109,22 @@ function stepsOfFence(lines: readonly string[], { info, line, body }: CodeFence)
   return block === undefined ? steps : steps.map((step) => ({ ...step, block }));
 }
 
+/**
+ * The first step of each scenario that has never been recorded, and would start on the default cluster although an
+ * earlier one has `use`. Only a file without front matter starts a scenario without `use`.
+ */
+export function findStepsLackingUse({ scenarios }: Transcript): readonly TranscriptStep[] {
+  const firstWithUse = scenarios.findIndex((steps) => steps.some((step) => startsWithUse([step])));
+  return scenarios.slice(firstWithUse < 0 ? scenarios.length : firstWithUse + 1).flatMap((steps) => {
+    const isRecorded = steps.some(({ output }) => output !== undefined && output.to > output.from);
+    return isRecorded || startsWithUse(steps) ? [] : (steps.find(isCommand) ?? []);
+  });
+}
+
+const isCommand = ({ source }: TranscriptStep): boolean => !/^\s*(#|$)/.test(source);
+
 function startsWithUse(steps: readonly TranscriptStep[]): boolean {
-  const firstCommand = steps.find(({ source }) => !/^\s*(#|$)/.test(source));
-  return /^\s*use\b/i.test(firstCommand?.source ?? '');
+  return /^\s*use\b/i.test(steps.find(isCommand)?.source ?? '');
 }
 
 function isMarkdown(file: string, lines: readonly string[]): boolean {
