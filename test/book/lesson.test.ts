@@ -70,6 +70,23 @@ describe('a script read as a chapter', () => {
     ]);
   });
 
+  it.each([
+    ['# My talk\n# Three nodes hold a balance.', 'My talk', 'Three nodes hold a balance.'],
+    ['# <!-- note: Wait. -->\n# My talk <!-- note: Smile. -->\n# Text.', 'My talk', 'Text.'],
+    ['# Three nodes hold\n# a balance.', 'a', 'Three nodes hold\na balance.'],
+    ['# Three nodes hold the balance of\n# Ana.', 'a', 'Three nodes hold the balance of\nAna.'],
+    [`# ${'Long '.repeat(10)}nodes run\n# Cassandra.`, 'a', `${'Long '.repeat(10)}nodes run\nCassandra.`],
+  ])('takes a title from %j only if it is no wrapped sentence', (comments, title, text) => {
+    const chapter = parse(`${comments}\nuse etcd`, 'a.cap');
+    expect([chapter.title, printProse(proseOf(chapter.sections))]).toEqual([title, text]);
+    expect([chapter.sourceTitle, chapter.sections[0].slug]).toEqual(['a', 'etcd']);
+  });
+
+  it('hides the notes of a text that is longer than a paragraph may be', () => {
+    const script = `${'# Shown <!-- note: a few private words -->\n'.repeat(400)}read x`;
+    expect(printProse(proseOf(parse(script, 'a.cap').sections))).not.toMatch(/private|--/);
+  });
+
   it('rejects control characters in the text and removes them from the title', () => {
     expect(parseLesson('# \x1b[2J', 'a.cap').problems).toMatchObject([
       { what: expect.stringContaining('control character') },

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { documentOf, findNamingComments, stripPrivateText } from '../../src/book/parse/private-text.ts';
 import { cutAfterQuit } from '../../src/book/parse/script.ts';
-import { findRemarkNotes } from '../../src/book/validate/surprises.ts';
+import { findCutText, findNestedComments, findRemarkNotes } from '../../src/book/validate/surprises.ts';
 import { ESSAY, GUESS, parse, QUIZ } from '../harness/edited-lesson.ts';
 
 const NOTES = [
@@ -158,6 +158,15 @@ near:
     expect(strip(text)).toBe(text.replace(' (SECRET)', ''));
   });
 
+  it.each([
+    ['Text\n[x]: # (kept)\n\n[y]: # (SECRET)', 'Text\n[x]: # (kept)\n\n[//]: #'],
+    ['[//]: # (SECRET)\n(An aside)', '[//]: # ()\n(An aside)'],
+    ['See [top]: it links.\n\n[top]: #', 'See [top]: it links.\n\n[top]: #'],
+    ['- a\n\n  <!-- SECRET\n\nShown.', '- a\n\n  <!-- \n\nShown.'],
+  ])('keeps the prose beside the comment in %j', (text, stripped) => {
+    expect(strip(text)).toBe(stripped);
+  });
+
   it('keeps an old title in renamed:, which leads to stored answers', () => {
     const text = '---\nslug: a\nrenamed: { "a/Old <!-- toc -->": "a/Old" }\n---\n# Old\n\nText.';
     expect(strip(text)).toBe(text);
@@ -197,6 +206,7 @@ describe('a comment in a text that names stored answers or a link', () => {
 
   it.each([
     '<!-- c -->\n# Title\n\n## One <!-- c --> <!-- #one -->\n\n### Two <!-- c -->\n\n## Three <!-- note: c -->\nText.',
+    '# <!-- fit --> Title\n\n## <!--fit--> One\n\nText.',
     GUESS.replace('retrun?', 'return `<!-- c -->`? # c\nhint: Think. <!-- c -->'),
   ])('is not found elsewhere (case %#)', (text) => {
     expect(linesFound(findNamingComments, text)).toEqual([]);
@@ -211,4 +221,31 @@ it.each([
   ['Text.\n\n<pre>\n???\n</pre>\n\n    ???\n\n\\???\n\nWhat???\n\n<!-- note:\n???\n-->', []],
 ])("finds remark's notes outside code and comments in %j", (text, lines) => {
   expect(linesFound(findRemarkNotes, text)).toEqual(lines);
+});
+
+it('finds a note after a code span that began on the line before', () => {
+  expect(parse('Run `set x\n1` <!-- note: Wait. --> and `read x`.').notes).toEqual([{ text: 'Wait.', line: 2 }]);
+});
+
+it.each([
+  ['talk.md', 'Text.\n\n<!--\n## Old <!-- #old -->\n\nDraft.\n-->', [3]],
+  ['talk.md', 'Text.\n\n<!-- note: A **term** <!-- word --> here. -->', [3]],
+  ['talk.md', QUIZ.replace('choices:', 'lesson: A <!-- b <!-- c --> d -->\nchoices:'), [8]],
+  ['talk.cap', 'read x\n# Text <!-- old\n# <!-- note: b --> c -->\nread y', [2]],
+  ['talk.md', 'Text.\n\n<!--\n## Old\n<!-- note: a -->\n-->\n\na --> b <!-- c --> `<!-- <!-- -->` <!-- d -->', []],
+  ['talk.md', 'Text.\n\n<!--\nA <!-- note: b\nc\nd --> sentence.\n-->', []],
+  ['talk.cap', '# `<!-- <!-- -->`\nset x "<!-- <!-- -->"\nquit\n# <!-- <!-- -->', []],
+])('finds the comments that hold another in %s: %j', (file, text, lines) => {
+  expect(findNestedComments(parse(text, file), text).map(({ at }) => at.line)).toEqual(lines);
+});
+
+it.each([
+  [QUIZ.replace('{ text: all of them }', 'text: all\n    feedback: Because command #4 ran first.'), [11]],
+  [QUIZ.replace('{ text: all of them }', 'text: all\n    feedback: #4 ran first.'), [11]],
+  [QUIZ.replace('choices:', 'hints:\n  - See #4.\nchoices:'), [9]],
+  [ESSAY.replace('no quorum.', 'no vote #2.'), [8]],
+  ['---\ntitle: Talk #2\nauthor: Ana #1\n---\nText.', [2]],
+  [QUIZ.replace('slug: size', 'slug: size #old').replace('choices:', 'lesson: Yes. # c\nrecap: "#4"\nchoices: #c'), []],
+])('finds the text that a # cuts short (case %#)', (text, lines) => {
+  expect(linesFound(findCutText, text)).toEqual(lines);
 });

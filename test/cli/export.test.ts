@@ -132,6 +132,21 @@ describe('text that may be private', () => {
     expect(printed).toMatch(/deck\.md:7:1: .*<!-- note: … -->.*write \\\?\?\?/s);
   });
 
+  it('refuses a commented-out section with a mark, at the line that `author check` names', async () => {
+    const file = write('draft.md', '# Deck\n\nText.\n\n<!--\n## Old <!-- #old -->\n\nDraft.\n-->\n');
+    write('draft.svg', 'earlier');
+    const { code, printed } = await exportTo('draft.svg', { file, force: true });
+    expect([code, read('draft.svg')]).toEqual([2, 'earlier']);
+    for (const text of [printed, workspace.run(['author', 'check', file, '--seeds', '1']).stdout])
+      expect(text).toMatch(/draft\.md:5:1: .*contains another <!--/);
+  });
+
+  it('warns of text that a # cuts short', async () => {
+    const file = write('cut.md', GUESS.replace('choices:', 'hint: See command #4.\nchoices:'));
+    const { code, printed } = await exportTo('cut-handout.md', { file });
+    expect([code, printed]).toEqual([0, expect.stringMatching(/cut\.md:5:19: warning: hint: ends at this #/)]);
+  });
+
   it('exports that lesson after either remedy, and prints it as it is', async () => {
     await exportTo('escaped.md', { file: write('as-text.md', deck.replace('???', '\\???')) });
     expect(read('escaped.md')).toMatch(/\?\?\?\sThe answer/);

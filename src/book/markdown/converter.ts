@@ -13,7 +13,7 @@ import {
   trimContent,
 } from './model.ts';
 import { isReopened } from './open-lists.ts';
-import { TERM_MARK } from './source-runs.ts';
+import { needsSpaceBetween, TERM_MARK } from './source-runs.ts';
 
 type LessonToken = MarkedToken | FormulaToken | RefusedToken;
 
@@ -130,14 +130,17 @@ export class TokenConverter {
   private addTokens(tokens: readonly Token[], builder: InlineBuilder, paragraph: string): void {
     /** The element, such as `script`, whose content is being skipped. */
     let hiddenElement: string | undefined;
-    for (const token of tokens as readonly LessonToken[]) {
+    for (const [i, token] of (tokens as readonly LessonToken[]).entries()) {
       const tag = token.type === 'html' ? parseTag(token.raw) : undefined;
       if (hiddenElement !== undefined) {
         if (tag?.closes && tag.name === hiddenElement) hiddenElement = undefined;
         continue;
       }
 
-      if (tag === undefined) this.addToken(token, builder, paragraph);
+      const precedesComment = token.type === 'text' && tokens[i + 1]?.raw.startsWith('<!--');
+      if (precedesComment && !needsSpaceBetween(token.raw, tokens[i + 2]?.raw[0] ?? ''))
+        this.addToken({ ...token, raw: token.raw.trimEnd() }, builder, paragraph);
+      else if (tag === undefined) this.addToken(token, builder, paragraph);
       else if (token.raw === TERM_MARK) builder.markTerm();
       else if (isPlaceholder(tag, paragraph)) builder.add(textOf(token.raw));
       else if (startsHiddenContent(tag)) hiddenElement = tag.name;

@@ -44,6 +44,9 @@ export function parseTag(source: string): Tag {
   return { name: /^<\/?([\w:.-]*)/.exec(source)?.[1]?.toLowerCase() ?? '', closes: source.startsWith('</'), source };
 }
 
+export const listComments = (html: string): readonly string[] =>
+  html.split(MARKUP).filter((part) => part.startsWith('<!--'));
+
 /** True for the start of an element whose content is not shown. */
 export const startsHiddenContent = ({ name, closes }: Tag): boolean => !closes && HIDDEN_ELEMENTS.has(name);
 

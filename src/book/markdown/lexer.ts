@@ -1,4 +1,13 @@
-import { getDefaults, Hooks, Lexer, type Token, Tokenizer, type Tokens, type TokensList } from 'marked';
+import {
+  getDefaults,
+  Hooks,
+  Lexer,
+  type MarkedToken,
+  type Token,
+  Tokenizer,
+  type Tokens,
+  type TokensList,
+} from 'marked';
 
 // Adapts marked, the Markdown library, to lessons. It adds TeX formulas and the tags of slide tools, and keeps a large
 // or deeply nested file from hanging the program: source that is past a limit becomes a `refused` token, which
@@ -192,4 +201,17 @@ export class LessonLexer extends Lexer {
     this.depth--;
     return tokens;
   }
+}
+
+/** The tokens without parts inside block tokens, in order. `blockTokens` has left their inline content unlexed. */
+export function innermostTokens(blocks: readonly Token[], keepsTags: boolean = false): readonly Token[] {
+  const flatten = (token: Tokens.Generic): readonly Token[] => token.tokens?.flatMap(flatten) ?? [token];
+  const lex = ({ text }: { text: string }): readonly Token[] =>
+    new LessonLexer(keepsTags).inlineTokens(text).flatMap(flatten);
+  return (blocks as readonly MarkedToken[]).flatMap((token) => {
+    if (token.type === 'paragraph' || token.type === 'text' || token.type === 'heading') return lex(token);
+    if (token.type === 'table') return [token.header, ...token.rows].flat().flatMap(lex);
+    if (token.type === 'list') return token.items.flatMap(({ tokens }) => innermostTokens(tokens, keepsTags));
+    return token.type === 'blockquote' ? innermostTokens(token.tokens, keepsTags) : token;
+  });
 }

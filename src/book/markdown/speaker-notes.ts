@@ -1,8 +1,10 @@
 import { Problem } from '../../core/problem.ts';
 import type { SpeakerNote } from '../types.ts';
+import { findCommentStart } from './comment-start.ts';
 
-/** Matches a code span, in which comments are plain text, or the start of a comment. */
-const COMMENT_START = /`[^`]*`|<!--/g;
+const MARK = '<!--';
+/** Replaces the inner lines of a note in mid-sentence. An indented comment there does not end the paragraph. */
+export const INSIDE_SENTENCE = '\t';
 const NOTE_LABEL = /^\s*notes?:/i;
 
 /**
@@ -16,30 +18,31 @@ export function extractNotes(lines: string[], index: number, line: number): read
   // `kept` is the line up to column `from`, without its notes. After a note of several lines, `from` is past the end.
   let kept = '';
   let from = 0;
-  for (const { 0: mark, index: start } of source.matchAll(COMMENT_START)) {
-    const afterMark = source.slice(start + mark.length);
-    const opensComment = mark === '<!--' && start >= from;
-    if (!opensComment || !NOTE_LABEL.test(afterMark.trim() || (lines[index + 1] ?? ''))) continue;
+  const findNext = (column: number): number | undefined => findCommentStart(lines, index, column);
+  for (let start = findNext(0); start !== undefined; start = findNext(Math.max(from, start + MARK.length))) {
+    const afterMark = source.slice(start + MARK.length);
+    if (!NOTE_LABEL.test(afterMark.trim() || (lines[index + 1] ?? ''))) continue;
     kept += source.slice(from, start).trimEnd();
 
     // Take the lines up to the one with `-->`. A note that is never closed takes the rest of the file.
     const body = [afterMark];
     let last = index;
     while (!body.at(-1)?.includes('-->') && last + 1 < lines.length) body.push(lines[++last] ?? '');
-    lines.fill('', index, last + 1);
     const text = body.join('\n');
     const end = text.indexOf('-->');
+    lines.fill('', end < 0 ? index : index + 1, last + 1);
     if (end < 0)
       return new Problem('this note is never closed', 'end it with -->', {
         from: start,
-        to: start + mark.length,
+        to: start + MARK.length,
         line,
       });
     notes.push({ text: noteTextOf(text.slice(0, end)), line });
 
     // Put back what follows the note on its last line.
-    lines[last] = text.slice(end + '-->'.length);
-    from = start + mark.length + end + '-->'.length;
+    if (last > index) lines[last] = text.slice(end + '-->'.length);
+    if (kept !== '' && lines[last]?.trim()) lines.fill(INSIDE_SENTENCE, index + 1, last);
+    from = start + MARK.length + end + '-->'.length;
   }
   lines[index] = kept + source.slice(from);
   return notes;

@@ -22,7 +22,10 @@ export function parseCommandExercise(
   const fields = new YamlFieldReader(map, `a ${kind} exercise`, kind === 'break' ? BREAK_KEYS : DO_KEYS);
   const common = parseCommonFields(fields, at);
   const goal = parseExpectations(fields, 'goal');
-  const again = fields.commands('again');
+  // An export leaves the `#` of a comment that it empties, which a worksheet should not print.
+  const again = fields
+    .commands('again')
+    .flatMap((line) => (line.source === '#' ? [] : { ...line, source: line.source.replace(/\s+#$/, '') }));
   const hasGoal = goal.length > 0 || hasExpectation(again);
   if (!hasGoal && fields.problems.length === 0)
     fields.reject('goal', 'the exercise needs goal:', 'for example goal: expect apple');

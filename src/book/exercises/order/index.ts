@@ -4,6 +4,7 @@ import type { Line } from '../../../view/block.ts';
 import { styled } from '../../../view/block.ts';
 import { formatRoundedTime } from '../../../view/rounded-time.ts';
 import { statementTextsOf } from '../../command-lines.ts';
+import { commentsIn } from '../../parse/fields.ts';
 import { describeRejection, findRejection } from '../../run/statements.ts';
 import type { SessionFactory } from '../../types.ts';
 import type { ExerciseKind } from '../kind.ts';
@@ -21,6 +22,7 @@ export const orderKind: ExerciseKind<OrderExercise> = {
   id: 'order',
   parsers: { order: parseOrderExercise },
   markdownFields: ['feedback'],
+  findHiddenComment: commentsIn('setup', 'command', 'items.when'),
   scoring: 'exercise',
   premises: ({ command }) => statementTextsOf(command),
   minutes: 1,

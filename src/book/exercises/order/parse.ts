@@ -1,4 +1,5 @@
 import type { Problem, SourceSpan } from '../../../core/problem.ts';
+import { statementsOf } from '../../command-lines.ts';
 import { type MappingShape, YamlFieldReader } from '../../parse/fields.ts';
 import type { YamlMap } from '../../parse/yaml.ts';
 import type { CommandLine } from '../../types.ts';
@@ -72,7 +73,7 @@ function parseItem(fields: YamlFieldReader): OrderExercise['items'][number] | un
   // The condition may start with a command, which runs on a fork:
   // `get nodes; expect row n1 NotReady`.
   const when = fields.commands('when');
-  const last = when.at(-1)?.statements.at(-1);
+  const last = statementsOf(when).at(-1);
   if (last?.verb !== 'expect')
     fields.reject('when', 'when: must end with an expect', 'for example when: expect order@c = ana');
   return text === undefined ? undefined : { text, when };

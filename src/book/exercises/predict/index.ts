@@ -1,6 +1,7 @@
 import { isProblem, type Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { visibleTextsOf } from '../../command-lines.ts';
+import { commentsIn } from '../../parse/fields.ts';
 import {
   checkChoices,
   correctChoicesOf,
@@ -29,6 +30,7 @@ export const predictKind: ExerciseKind<PredictExercise> = {
   id: 'predict',
   parsers: { predict: parsePredictExercise, judge: parseHistoryExercise },
   markdownFields: ['feedback', 'rule', 'change'],
+  findHiddenComment: commentsIn('only', 'choices.expect'),
   scoring: 'question',
   premises: ({ command }) => visibleTextsOf(command),
   // The variant that a lesson shows is chosen by the slug, from among the combinations.

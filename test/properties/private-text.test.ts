@@ -1,0 +1,219 @@
+import '../harness/systems.ts';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, expect, it } from 'vitest';
+import { questionsOf } from '../../src/book/exercises/questions.ts';
+import { lessonNameOf } from '../../src/book/renames.ts';
+import { EXPORT_FORMATS } from '../../src/frontends/export/formats.ts';
+import { loadExportInput } from '../../src/frontends/export/load-input.ts';
+import { renderStaticBook } from '../../src/frontends/export/static-book.ts';
+import { parse } from '../export/helpers.ts';
+import { propertyRuns } from '../harness/run-counts.ts';
+
+// The pieces below have slots. A slot's sign says which comments are valid there, and an empty slot leaves no trace.
+// `LISTED` marks the places whose comments export.md says that an export keeps; `SECRET` must be in no export.
+// ` TALK` is a slot for a comment that a talk shows, and a web page does not.
+
+const WORDS = ['SECRET', "it's SECRET", 'SECRET `SECRET` (SECRET)', '#SECRET', '秘密 SECRET *x*', '[SECRET] SECRET $w'];
+const words = fc.constantFrom(...WORDS);
+const plainWords = fc.constantFrom('SECRET', 'SECRET `SECRET` *x*', '秘密 SECRET');
+const label = fc.constantFrom('', 'note: ', 'Notes: ');
+const comment = (text) => fc.tuple(label, text).map(([start, inside]) => `<!-- ${start}${inside} -->`);
+const wrapped = (gap: string) => fc.tuple(words, words, words).map((lines) => lines.join(gap));
+const definition = words.chain((text) =>
+  fc.constantFrom(`[//]: # "${text}"`, `[comment]: <> "${text}\n${text}"`, '[SECRET]: #', '[//]: #(SECRET)'),
+);
+
+/** A line end in a comment is followed by the indentation, and any `>` or `#`, of the slot's own line. */
+const SLOTS = {
+  /** In the text of a lesson, a `|` block or a script. */
+  '¹': comment(fc.oneof(words, wrapped('\n'))).map((text) => ` ${text}`),
+  /** In text that must stay on its line, and has no YAML syntax. */
+  '²': comment(plainWords).map((text) => ` ${text.replace(/\w+: /, '')}`),
+  /** In HTML, which keeps the spaces around a comment. */
+  '°': comment(plainWords),
+  /** A paragraph of its own. */
+  '³': fc.oneof(comment(words), definition).map((text) => `\n\n${text}`),
+  /** A paragraph of its own, in the lesson's own text. */
+  '⁴': comment(fc.oneof(wrapped('\n\n'), wrapped('\n## '), wrapped('\n~~~\n'))).map((text) => `\n\n${text}`),
+  /** The end of a line of YAML, of commands or of a sheet. */
+  '⁵': words.map((text) => ` # ${text}`),
+  /** The same, or a line of its own. */
+  '⁶': words.chain((text) => fc.constantFrom(` # ${text}`, `\n# ${text}`)),
+  /** In a YAML string in single quotes. */
+  '⁷': fc.constantFrom(" # SECRET ''SECRET''", ' # SECRET'),
+  /** In a YAML string in double quotes. */
+  '⁸': fc.constantFrom(' # SECRET \\"SECRET\\"', '\\n# note SECRET'),
+  /** A note, where a comment would be part of a name. */
+  '⁹': words.map((text) => ` <!-- note: ${text} -->`),
+  /** A listed place. */
+  '⁰': fc.constant(' # LISTED'),
+};
+
+const exercise = (kind: string, fields: string): string =>
+  `~~~exercise\nkind: ${kind}⁶\nslug: exercise-N⁵\ntitle: Title²⁵\nquestion: What is \`<!-- code -->\`?⁵\n${fields}\n~~~`;
+const HELP = `hints:⁵
+  - Count.²⁵
+  - "Count\\nagain.²"⁵
+lesson: |⁵
+  Two are¹ enough.³
+
+  > Quoted¹ text.
+
+      <!-- code -->`;
+const CHOICES = `choices:
+  - text: a value⁵
+    expect: |
+      expect ok⁶
+    feedback: >-
+      Node c is¹
+      alone.
+  - { text: none, expect: 'expect not ok⁷', feedback: Yes.² }⁵`;
+
+const LESSON_PIECES = [
+  'Plain¹ text, and `code`¹ with `more`.¹³⁴',
+  'Run `set x\n1` and¹ then `read x`, or `read\ny` and `<!-- code -->`.¹',
+  'A `` ` `` tick¹ and `code`, and \\` another¹ before `code`.',
+  '- One¹ `a`\n- Two `set\n  x`¹ and `b`\n  - Three¹\n\nAfter.³',
+  '> Quote `set\n> x`¹ and `b`.³\n>\n> More.¹',
+  '| a | b² |\n| - | - |\n| ` | c² ` |',
+  '<div>\nA ` tick° and ` another.\n</div>',
+  '<pre>\nText°\n</pre>',
+  '<details>\n<summary>More²</summary>\n\nFolded¹ text.³\n\n</details>',
+  '~~~js\n<!-- code -->\n[//]: # (code)\n~~~³',
+  'Text\n[x]: # (kept)³',
+  'See [the top] and [a link][1].³\n\n[the top]: #\n[1]: https://example.org',
+  'A **quorum** <!-- word --> decides.¹\n\n<!-- pause -->\n\nThen.⁴',
+  '## Scene N⁹\n\nText.',
+  '## <!--fit--> Wide N⁹\n\nText.',
+  '## Named² <!-- #named-N -->⁴\n\nText.',
+  'Underlined N⁹\n===\n\nText.',
+  'Slide.\n\n---\nlayout: center⁵\nclass: "a # b"⁵\n---\n\nText.',
+  '### Aside² <!-- background -->\n\nOptional.¹\n\n<!-- /background -->',
+  '~~~cap\nuse etcd⁰\nset x "<!-- value -->"⁰\n~~~',
+  `~~~guess\nask: What is N?⁶\nhint: Think.²\n${CHOICES}\n~~~\n\n~~~cap\nuse etcd; set x 1\n~~~`,
+  'Try it.\n\n~~~cap try\nuse etcd⁰\nset x 1 TALK\nread x TALK\nexpect 1⁰\n# hint: Write.²\n~~~',
+  '~~~cap timeline\n# one | Fast.²\nuse cassandra; set x 1 level=one⁰\n# all | Slow.\nuse cassandra; set x 1 level=all\n~~~',
+  exercise(
+    'do',
+    `setup: |\n  use etcd⁰\ngoal: |\n  expect x@a = "<!-- v -->"⁰\nagain: |\n  settle⁶\n  read x; expect ok  # label
+solution: |\n  set x "<!-- v -->"⁰\nalso: ["set x \\"<!-- v -->\\" @b⁸"]
+near:\n  - commands: |\n      set x "# 2"⁶\n    when: 'expect ok⁷'\n    feedback: No.²\n${HELP}`,
+  ),
+  exercise('predict', `setup: use etcd; partition c⁵\ncommand: |\n  read x@c⁰\n${CHOICES}\n${HELP}`),
+  exercise(
+    'predict',
+    `vary: { w: [b, c] }⁵\nsetup: use etcd; set x 1; settle⁵\nonly: |\n  expect x@\${w} = 1⁶\ncommand: read x@$w\n${CHOICES}`,
+  ),
+  exercise('judge', `setup: use cassandra⁵\nhistory: |\n  set x 1; read x⁰\n${CHOICES}`),
+  exercise('judge', `recorded: |\n  ana: W(x)1⁶\n  ben: R(x)1⁶\nmodels: [causal]⁵\n${HELP}`),
+  exercise(
+    'order',
+    `setup: |\n  use cassandra net=wan⁶\ncommand: "set x 1 @a level=one⁸"\nitems:
+  - text: acknowledged⁵\n    when: |\n      expect op 2 ok⁶\n  - { text: stored, when: 'expect x@c = 1⁷' }`,
+  ),
+  exercise(
+    'design',
+    `choose: { w: [one, all] }⁵\nincidents:\n  - text: a crash⁵\n    run: |\n      use cassandra; crash c; set x 1 level=$w⁰
+    goal: expect ok⁵\n${HELP}`,
+  ),
+  exercise(
+    'diagnose',
+    `setup: use etcd⁵\nprobes: |\n  read x@c⁰\nfaults:\n  - text: a crash\n    commands: |\n      crash c⁰
+    explanation: Refused.²\n  - { text: a partition, commands: partition c, explanation: Late.² }⁵`,
+  ),
+  exercise('quiz', 'choices:\n  - { text: two, correct: true, feedback: "Yes.²" }⁵\n  - text: three⁶'),
+  exercise('explain', 'model: |\n  A quorum¹ is missing.³\npoints: [a quorum]⁵'),
+  exercise('drill', `skill: majority-arithmetic⁵\n${HELP}`),
+];
+const LESSON_STARTS = ['# Title⁹\n\nText.¹', '---\ntitle: "C# basics"⁶\nsummary: Short.²⁵\n---\n\nText.⁴'];
+
+const SCRIPT_PIECES = [
+  '# Shown¹ text, and `<!-- code -->`.¹³\nset x "<!-- value -->"',
+  '# Run `set x\n# 1` and¹ then `read x` with <key>.\nread x⁰',
+  '# - One¹\n# - Two¹\n\n## Text\n## [x]: # (kept)³\nuse cassandra',
+  '# ~~~\n# <!-- code -->\n# ~~~³\nsettle',
+  'quit⁶',
+];
+const SCRIPT_STARTS = [
+  '# My talk¹³\nuse etcd',
+  '# My talk¹\n# Three nodes hold a balance.¹\nuse etcd',
+  '# A text.¹\nset x 1',
+];
+
+const SLOT = /[¹²³⁴⁵⁶⁷⁸⁹⁰°]| TALK/g;
+
+/** A text with some of its slots filled, and the same with only the listed ones. */
+function fillSlots(template: string, isScript: boolean) {
+  const slots = [...template.matchAll(SLOT)].map(([sign]) =>
+    fc.option(SLOTS[sign] ?? fc.constant(' # TALK'), { nil: '', freq: 3 }),
+  );
+  return fc.tuple(...slots).map((comments) => {
+    const fill = (keeps: (comment: string) => boolean): string => {
+      const rest = [...comments];
+      return template.replace(SLOT, (_, at: number) => {
+        const [, indent, dash = ''] = /^([ >]*(?:#+ )?)(- )?/.exec(template.slice(0, at).split('\n').at(-1));
+        const start = (isScript ? indent : indent.replace(/#+ /, '')) + ' '.repeat(dash.length);
+        const comment = rest.shift();
+        return keeps(comment) ? comment.replaceAll('\n', `\n${start}`) : '';
+      });
+    };
+    return { marked: fill(() => true), plain: fill((comment) => !comment.includes('SECRET')) };
+  });
+}
+
+const lessons = (file: string, starts: readonly string[], pieces: readonly string[]) =>
+  fc
+    .tuple(fc.constantFrom(...starts), fc.array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 3 }))
+    .map(([start, body]) => [start, ...body.map((piece, i) => piece.replace(/\bN\b/g, `${i}`))].join('\n\n'))
+    .chain((template) => fillSlots(template, file.endsWith('.cap')))
+    .map((texts) => ({ file, ...texts }));
+
+const folder = mkdtempSync(join(tmpdir(), 'cap-tutor-private-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** The text that readers see, and the source that a web page carries. */
+function exportAs(format: string, file: string, text: string) {
+  writeFileSync(join(folder, file), text);
+  const input = loadExportInput(join(folder, file), format);
+  if (!('chapters' in input)) throw new Error(input.map(({ what, at }) => `line ${at?.line}: ${what}`).join('\n'));
+  const isPage = format === '.html';
+  const {
+    html,
+    failures,
+    text: shown = html,
+  } = isPage
+    ? renderStaticBook(input.chapters, input.title, new Map())
+    : EXPORT_FORMATS.get(format)(input, undefined, 'end');
+  expect(failures).toEqual([]);
+  // In HTML and Markdown, a line end in a paragraph is a space.
+  const seen = format === '.md' || isPage ? shown.replace(/(?<!\n)\n(?!\n)[ >]*/g, ' ').replaceAll('> <', '><') : shown;
+  return { chapter: input.chapters[0], shown: seen, source: isPage ? input.sources[0].text : '' };
+}
+
+const namesOf = (chapter) => [
+  lessonNameOf(chapter),
+  ...chapter.sections.map(({ slug }) => slug),
+  ...[...questionsOf(chapter)].map(([name, { asked }]) => `${name} ${asked}`),
+];
+
+it('exports a comment or note only from the listed places, and shows the same text as without it', () => {
+  const anyLesson = fc.oneof(
+    { arbitrary: lessons('talk.md', LESSON_STARTS, LESSON_PIECES), weight: 4 },
+    { arbitrary: lessons('talk.cap', SCRIPT_STARTS, SCRIPT_PIECES), weight: 1 },
+  );
+  const otherFormat = fc.constantFrom('.md', '.md', '.cast', '.svg');
+  fc.assert(
+    fc.property(anyLesson, otherFormat, fc.constantFrom('\n', '\r\n'), ({ file, marked, plain }, other, newline) => {
+      for (const format of ['.html', other]) {
+        const { chapter, shown, source } = exportAs(format, file, marked.replaceAll('\n', newline));
+        expect(shown + source).not.toMatch(format === '.html' ? /SECRET|秘密|TALK/ : /SECRET|秘密/);
+        expect(shown).toBe(exportAs(format, file, plain).shown);
+        expect(namesOf(chapter)).toEqual(namesOf(parse(marked, file)));
+      }
+    }),
+    propertyRuns(400),
+  );
+});
