@@ -44,11 +44,12 @@ const NEVER_SYNCHRONISED = Number.NEGATIVE_INFINITY;
 /** `isNewCluster` is true at the start of the simulation, and false after a restart. */
 export function initClusterState(env: RedisEnv, isNewCluster: boolean): ClusterState {
   const initial = { owners: env.peers.slice(0, SHARD_COUNT).map((node) => ({ node, epoch: 0 })), epoch: 0, voted: 0 };
-  const nowUs = env.activeUs();
+  const saved = env.disk.read<Pick<ClusterState, 'owners' | 'epoch' | 'voted'>>(NODES_CONF) ?? initial;
+  const report = { lastContactUs: env.activeUs(), owners: saved.owners, silent: [], outdated: false };
   const others = env.peers.filter((peer) => peer !== env.self);
   return {
-    ...(env.disk.read<Pick<ClusterState, 'owners' | 'epoch' | 'voted'>>(NODES_CONF) ?? initial),
-    peers: new Map(others.map((peer) => [peer, { lastContactUs: nowUs, silent: [], outdated: false }])),
+    ...saved,
+    peers: new Map(others.map((peer) => [peer, report])),
     linkDownSinceUs: isNewCluster ? undefined : NEVER_SYNCHRONISED,
     failed: new Map(),
     election: undefined,
@@ -182,8 +183,9 @@ export function onClusterMessage(
   switch (message.kind) {
     case 'gossip': {
       const { owners: known } = cluster;
-      cluster.peers.set(from, { lastContactUs: env.activeUs(), silent: message.silent, outdated: message.outdated });
-      for (const [shard, owner] of message.owners.entries())
+      const { owners, silent, outdated } = message;
+      cluster.peers.set(from, { lastContactUs: env.activeUs(), owners, silent, outdated });
+      for (const [shard, owner] of owners.entries())
         if (owner.epoch > (known[shard] as ShardOwner).epoch) updateShardOwner(env, state, cluster, effects, owner);
       return;
     }
@@ -314,6 +316,9 @@ export function pendingClusterWork(
   // A FAIL mark is cleared by the first run of the cron after it expires, up to a second later.
   const awaitsFailMark = [...cluster.failed.values()].some((untilUs) => env.monotonicUs() < untilUs + US_PER_S);
   if (shouldStartElection(env, cluster) || awaitsFailMark) return 'a failover';
+
+  const isOld = ({ epoch }: ShardOwner, shard: number): boolean => epoch < (cluster.owners[shard] as ShardOwner).epoch;
+  if ([...cluster.peers].some(([peer, { owners }]) => reach(peer) && owners.some(isOld))) return 'a failover';
 
   const isRejoining = env.monotonicUs() < cluster.writableAtUs && !isInMinority(env, cluster);
   return isRejoining ? 'a rejoining master' : undefined;

@@ -137,7 +137,7 @@ function probeShard(
   config: RedisConfig,
   key: string | undefined,
 ): ProbedReason | undefined {
-  const isMarkedFailed = rule === rules.slotsUncovered;
+  const isMarkedFailed = rule === rules.slotsUncovered || rule === rules.replicaOutdated;
   if (!isMarkedFailed && rule !== clientRules.noServerAvailable) return undefined;
 
   // The failed master, or the server that the client tried.
@@ -145,27 +145,28 @@ function probeShard(
   // The client merely contacted a node that is down. That node's failover matters only to its own keys.
   if (!isMarkedFailed && key !== undefined && shardForKey(key) !== shardOfNode(master)) return undefined;
 
-  // There is nothing to explain once any node knows of a replacement.
-  const running = findRunning<RedisState>(servers, 'redis');
-  // For each running node, the masters of the three shards as it knows them.
-  const mastersByView = [...running.values()].flatMap(({ cluster }) =>
-    cluster === undefined ? [] : [cluster.owners.map(({ node }) => node)],
-  );
-  const [masters] = mastersByView;
-  const isStillMaster = mastersByView.every((owners) => owners.includes(master));
-  if (masters === undefined || !isStillMaster) return undefined;
-
   const reason = (template: string, more: RuleFacts = {}): ProbedReason => ({
     template,
     facts: { master, ...more },
     explains: ['unavailable'],
   });
+
+  // For each running node, the masters of the three shards as it knows them. The highest epoch is the latest.
+  const running = findRunning<RedisState>(servers, 'redis');
+  const views = [...running.values()].map(({ cluster }) => cluster?.owners ?? []);
+  const [latest] = views.flatMap((owners) => owners[shardOfNode(master)] ?? []).sort((x, y) => y.epoch - x.epoch);
+  if (latest === undefined) return undefined;
+  if (latest.node !== master)
+    return isMarkedFailed ? reason(REASONS.takeoverUnknown, { successor: latest.node }) : undefined;
+  // That rule has already said why the replica does not take over.
+  if (rule === rules.replicaOutdated) return undefined;
+
   const replicas = servers.filter(({ self }) => self !== master && shardOfNode(self) === shardOfNode(master));
   if (replicas.length === 0) return reason(REASONS.noReplica);
   if (!replicas.some(({ self }) => running.has(self)))
     return reason(REASONS.replicasDown, { unreachable: replicas.map(({ self }) => self) });
 
-  const down = masters.filter((node) => !running.has(node));
+  const down = (views[0] ?? []).map(({ node }) => node).filter((node) => !running.has(node));
   if (SHARD_COUNT - down.length < MAJORITY)
     return reason(REASONS.mastersDown, { need: MAJORITY, total: SHARD_COUNT, down });
   // A failover is possible. Until the master is marked FAIL, it is the node timeout that holds it back.

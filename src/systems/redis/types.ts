@@ -76,6 +76,7 @@ export interface ShardOwner {
 }
 
 interface GossipReport {
+  readonly owners: readonly ShardOwner[];
   /** The nodes that the sender marks as PFAIL: it has not heard from them for cluster-node-timeout. */
   readonly silent: readonly MachineId[];
   /** True if the sender's data is too old for automatic failover. Used only in explanations. */
@@ -108,7 +109,7 @@ export interface ClusterState {
 }
 
 export type ClusterBusMessage =
-  | ({ readonly kind: 'gossip'; readonly epoch: number; readonly owners: readonly ShardOwner[] } & GossipReport)
+  | ({ readonly kind: 'gossip'; readonly epoch: number } & GossipReport)
   | { readonly kind: 'vote?'; readonly epoch: number; readonly master: MachineId }
   | { readonly kind: 'vote'; readonly epoch: number };
 
