@@ -81,7 +81,7 @@ export function buildFieldUpdate(
   const { adds } = buildStandaloneUpdate(map, server, field, value, seen);
   // A field has one type, so an update can replace items only at the path that it writes.
   const path = prefix + adds.path;
-  return { removes: path, adds: { path, value: adds.value }, seen };
+  return { removes: path, adds: { ...adds, path }, seen };
 }
 
 /** The update as it would be if the field were a CRDT of its own. */
