@@ -100,5 +100,7 @@ export function configure(settings: Options, names: readonly string[]): PgConfig
   const standbys = parseStandbyNames(settings['synchronous_standby_names'] ?? '', names);
   if (isProblem(standbys)) return standbys;
   const walTimeoutUs = parseWalTimeout(settings['wal_sender_timeout']);
-  return isProblem(walTimeoutUs) ? walTimeoutUs : { standbys, walTimeoutUs, names };
+  return isProblem(walTimeoutUs)
+    ? walTimeoutUs
+    : { standbys, walTimeoutUs, defaultIsolation: settings['isolation'], names };
 }

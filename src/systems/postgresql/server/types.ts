@@ -22,6 +22,8 @@ export interface PgConfig {
   readonly standbys: SyncStandbyConfig;
   /** Both wal_sender_timeout and wal_receiver_timeout; 0 disables them. */
   readonly walTimeoutUs: number;
+  /** default_transaction_isolation. */
+  readonly defaultIsolation: string | undefined;
   readonly names: readonly string[];
 }
 
