@@ -9,7 +9,7 @@ import {
   onWorkerRequest,
   onWorkerResponse,
 } from './coordinator.ts';
-import { applyEdit, explainRead, readWinningRevision, withBaseRevision } from './database.ts';
+import { applyEdit, explainRead, flushedTreeOf, readWinningRevision, withBaseRevision } from './database.ts';
 import { announceRestart, markPeerAlive, NET_TICK_INTERVAL_US, onTick } from './heartbeats.ts';
 import { onDocsPush, onDocsPushAck, onInternalReplication } from './internal-replication.ts';
 import {
@@ -19,7 +19,7 @@ import {
   onReplicationResponse,
   onReplicationRetry,
 } from './replicator.ts';
-import { EMPTY_TREE, type RevId, revisionStatus } from './revision-tree.ts';
+import { EMPTY_TREE } from './revision-tree.ts';
 import {
   type CouchConfig,
   type CouchEffects,
@@ -61,8 +61,8 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
 
   onCall(env, state, effects, call, message) {
     const { cluster, r, w } = env.config;
-    // A revision is not visible until its header is on disk (couch_db_updater:commit_data).
-    const readsLocalData = message.kind === 'open' || (message.kind === 'get' && !cluster);
+    // One process reads and syncs the database file (couch_file), so a read waits for any flush.
+    const readsLocalData = message.kind === 'open' || message.kind === 'revs' || (message.kind === 'get' && !cluster);
     if (readsLocalData && env.disk.durable < env.disk.length) effects.flush();
 
     switch (message.kind) {
@@ -149,10 +149,9 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
   },
 };
 
-function readLocally(env: CouchEnv, { docs }: CouchState, effects: CouchEffects, call: OpId, key: string): void {
-  const tree = docs.get(key) ?? EMPTY_TREE;
-  // The reply waits for any flush, so it also has the revisions that are only stored so far.
-  effects.read?.(call, { stateOf: (id: RevId) => revisionStatus(tree, id) });
+function readLocally(env: CouchEnv, state: CouchState, effects: CouchEffects, call: OpId, key: string): void {
+  const tree = flushedTreeOf(env.disk, state, key) ?? EMPTY_TREE;
+  effects.read?.(call);
   explainRead(env, effects, key, tree);
   effects.reply(call, readWinningRevision(tree));
 }
