@@ -47,6 +47,27 @@ describe.each(systemsWith('begin'))('a transfer on %s', (system) => {
     expect(remedies[0]).toMatchObject({ command: 'heal; add bob 30 @a', caveat: undefined });
   });
 
+  it.each(['heal; set fee 1; partition you', 'wait 1m'])('gives none for an unrelated key after `%s`', (steps) => {
+    const { remedies } = followAdvice(`${cutOff}; add bob 30; ${steps}; set y 2 @a`, 'read y');
+    expect(remedies).not.toEqual([]);
+    expect(JSON.stringify(remedies)).not.toContain(OUTSIDE);
+  });
+
+  it('still warns of the credit after a write to another key', () => {
+    const { remedies } = followAdvice(
+      `${cutOff}; add bob 30; heal; set fee 1; partition you; add bob 30 @a`,
+      'read bob',
+    );
+    expect(remedies[0].caveat).toContain(OUTSIDE);
+  });
+
+  it('gives none if the transaction had written nothing', () => {
+    const script = `${system}; set bob 100; settle; begin; read bob; partition you; read bob; set bob 1 @a`;
+    const { remedies } = followAdvice(script, 'read bob');
+    expect(remedies).not.toEqual([]);
+    expect(JSON.stringify(remedies)).not.toContain(OUTSIDE);
+  });
+
   it('is not committed without a statement that was still running', () => {
     const script = `${start}; pause a 1s; add bob 30 & commit`;
     const { remedies } = followAdvice(script, 'read bob', 9);

@@ -39,8 +39,26 @@ describe.each(['dynamo', 'riak allow_mult=false', 'couchdb', 'redis appendfsync=
   },
 );
 
-it("a CouchDB read that waited for a write's flush has it as its source", () => {
-  expect(why('couchdb; slow disk a 1s; ana: set x 1 & wait 100ms; bo: read x')).toMatch(/The value 1 comes from/);
+it("a CouchDB read that arrived during a write's flush did not see it", () => {
+  const answer = why('couchdb; slow disk a 1s; ana: set x 1 & wait 100ms; bo: read x');
+  expect(answer).toContain('a had `ana: set x 1` (command 3), but it was not visible to this operation');
+});
+
+it.each(['dynamo', 'riak', 'couchdb', 'postgresql', 'mysql', 'redis appendfsync=always'])(
+  'a wait names the slow disk that keeps a write pending on %s',
+  (system) => {
+    const answer = why(`${system}; slow disk a 1s; set x@a 1 &; wait 100ms`);
+    expect(answer).toMatch(/was still pending.* `slow disk a 1s`/);
+  },
+);
+
+it('a wait names a pause, and not a slow disk that the write has not reached', () => {
+  const answer = why('dynamo; slow disk a 1s; pause a; set x@a 1 &; wait 100ms');
+  expect(answer).toContain('was still pending: a was paused by `pause a`');
+});
+
+it('a wait blames none of the servers that a client asks at once', () => {
+  expect(why('mongodb; pause a 2s; powerloss c; set x 1 &; wait 100ms')).not.toContain('powerloss');
 });
 
 it('a later write does not keep an unflushed one from being named', () => {

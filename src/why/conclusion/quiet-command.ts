@@ -1,6 +1,16 @@
 import { titleOf } from '../facts/leaders.ts';
 import { isFedBy } from '../facts/node-conditions.ts';
-import { findObstacle, findUnmetWaits, isPending, missingPeersOf, periodBetween } from '../facts/waits.ts';
+import {
+  findClientAttempts,
+  findObstacle,
+  findUnmetWaits,
+  isPending,
+  MESSAGE_OBSTACLES,
+  missingPeersOf,
+  OBSTACLES,
+  periodBetween,
+} from '../facts/waits.ts';
+import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Clause } from '../text/clause.ts';
 import { clause } from '../text/clause.ts';
@@ -37,16 +47,31 @@ function describeRejoined(run: IndexedRun): readonly Clause[] {
 
 /** Says that the latest unfinished write was still pending at the end of the trace, and what it was waiting for. */
 export function describePending(run: IndexedRun): readonly Clause[] {
-  const op = run.context.facts.writes.findLast((life) => isPending(run, life))?.write.op;
-  if (op === undefined) return [];
-  const wait = findUnmetWaits(run, op).at(-1);
-  if (wait === undefined) return [clause('{op:command} was still pending', { op })];
+  const life = run.context.facts.writes.findLast((each) => isPending(run, each));
+  if (life === undefined) return [];
+  const wait = findUnmetWaits(run, life.write.op).at(-1);
+  if (wait === undefined) return [describePendingAtServer(run, life)];
 
   const period = periodBetween(run, lastRowOfWait(wait), run.index.lastRow, run.context.facts.after.atUs);
   const obstacles = missingPeersOf(wait).flatMap((peer) => findObstacle(run, wait.proc, peer, period, wait.op) ?? []);
   const facts = { op: wait.op, node: wait.proc, what: clause(wait.need.what, wait.need.facts) };
   const pending = clause('{op:command} was still pending while {node:node} waited for {what:clause}', facts);
   return [withObstacles(run, pending, [], obstacles)];
+}
+
+/** For a write for which no server has recorded a wait: names any fault that holds up the client's own server. */
+function describePendingAtServer(run: IndexedRun, life: WriteLife): Clause {
+  const { op } = life.write;
+  const pending = clause('{op:command} was still pending', { op });
+  const attempts = findClientAttempts(run, op, run.context.facts.after.atUs);
+  // Of several servers that the client asks at once, it may need only one.
+  const [attempt, parallel] = attempts.filter(({ period }) => period.last === run.index.lastRow);
+  if (attempt === undefined || parallel !== undefined) return pending;
+
+  // A slow disk counts only if the write has got as far as that.
+  const kinds = life.stateOn(attempt.server) === 'stored' ? OBSTACLES : MESSAGE_OBSTACLES;
+  const obstacle = findObstacle(run, attempt.client, attempt.server, attempt.period, op, kinds);
+  return obstacle === undefined ? pending : withObstacles(run, pending, [], [obstacle]);
 }
 
 /**
