@@ -25,6 +25,9 @@ import { keysWithStringAppends } from './shared/string-appends.ts';
  *   final read lacks an element that D added and neither D nor U removes; or two final reads differ
  *   (as sets, or for lists as sequences) after ignoring the elements that U touches.
  *
+ * One client may read from several nodes. If the history names them, a valid key is checked again with each node's last
+ * read in place of each process's. If those differ, it is undecided, because the nodes may have converged since.
+ *
  * It does not check that removed elements stay removed, or anything before the final reads.
  */
 export const convergence: ConsistencyModel = {
@@ -54,6 +57,18 @@ export const convergence: ConsistencyModel = {
     function checkKey(finalState: FinalKeyState): Finding {
       if (finalState.reads.length === 0)
         return { valid: true, reason: 'there is nothing to compare: no read began after all writes had ended' };
+      const finding = compareReads(finalState);
+      const reads = finalState.readsByNode;
+      if (finding.valid !== true || reads.length < 2 || compareReads({ ...finalState, reads }).valid !== false)
+        return finding;
+      const ids = reads.map((row) => `#${columns.id[row]}`).join(', ');
+      return {
+        valid: 'undecided',
+        reason: `the last reads at different nodes (${ids}) disagree; read from each of them again`,
+      };
+    }
+
+    function compareReads(finalState: FinalKeyState): Finding {
       const name = types[finalState.key]?.name;
       if (name === 'counter') return checkCounterConvergence(columns, finalState);
       if (name === 'set' || name === 'list') return checkCollectionConvergence(columns, finalState, name === 'list');

@@ -165,6 +165,13 @@ it("gives a random script's saved rows its own verdict, on every system", () => 
   expect(counts.expired).toBeGreaterThan(2);
 });
 
+it('leaves convergence undecided in every saved form if the last reads at two nodes differ', () => {
+  const session = openSeededSession('riak', 1);
+  const lines = ['use riak r=1 w=1', 'partition c', 'set x 1', 'read x@c', 'read x@a'];
+  const steps = lines.map((line) => ({ line, execute: executeVerbatim }));
+  expect(expectAgreement(session, runSteps(session, steps)).convergence).toBe('undecided');
+});
+
 describe('the scripts of the chapters', () => {
   /** The lines of each cluster. A later `use` would add the operations of a second cluster to the rows. */
   function listScripts({ file, text }) {

@@ -42,6 +42,7 @@ export function selectRows(columns: HistoryColumns, rows: ArrayLike<number>): Hi
     id: ints(columns.id),
     line: ints(columns.line),
     process: ints(columns.process),
+    ...(columns.node && { node: ints(columns.node) }),
     effect: Uint8Array.from(rows, (i) => columns.effect[i]),
     status: Uint8Array.from(rows, (i) => columns.status[i]),
     key: ints(columns.key),

@@ -100,6 +100,8 @@ export class HistoryBuilder {
   refusal: Problem | undefined;
   /** The rows that are drains, each with the elements that it returned as its value. */
   readonly drains = new Set<number>();
+  /** The node of each row, if the rows name one. */
+  readonly nodes: number[] = [];
   private contradiction: Contradiction | undefined;
   private namesKeys: boolean | undefined;
   private effects = 0;
@@ -530,6 +532,7 @@ export class HistoryBuilder {
       id: pick(this.id),
       line: pick(this.line),
       process: pick(this.process),
+      ...(this.nodes.length === n && { node: pick(Int32Array.from(this.nodes)) }),
       effect: pickBytes(this.effect),
       status: pickBytes(this.status),
       key: pick(this.key),
