@@ -57,6 +57,7 @@ export class SteppingRun extends Run {
   /** Runs events for up to `ms`, or until `shouldStop`. The script gets a `step` and a `wait` with the same effect. */
   stepUntil(ms: number, shouldStop: (event: HandledEvent) => boolean): void {
     const { world } = this.session.state;
+    const { monitor } = this;
     const untilUs = world.nowUs + Math.ceil(ms * 1000);
     const isEventDue = (): boolean => world.queue.peek()?.at <= untilUs;
     let hasStopped = false;
@@ -64,7 +65,8 @@ export class SteppingRun extends Run {
     // The events run inside a `step` command, so that later commands get the numbers that they have in the script.
     const run = synchronousCommand((context) => {
       let steps = 0;
-      for (; !hasStopped && isEventDue() && steps < MAX_STEPS; steps++) hasStopped = shouldStop(handleEvent(context));
+      for (; !hasStopped && isEventDue() && steps < MAX_STEPS; steps++)
+        hasStopped = shouldStop(handleEvent(context)) || monitor.violation !== undefined;
       this.script.push(`step ${steps}`);
       return { blocks: [] };
     });
@@ -73,6 +75,7 @@ export class SteppingRun extends Run {
       this.session.execute({ ...step, command: { ...step.command, run } }).step(1);
     }
 
+    this.assertInvariants();
     if (!hasStopped && world.nowUs < untilUs) this.execute(`wait ${untilUs - world.nowUs}us`);
   }
 }
