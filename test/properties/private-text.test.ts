@@ -139,7 +139,7 @@ const SCRIPT_PIECES = [
 ];
 const SCRIPT_STARTS = [
   '# My talk¹³\nuse etcd',
-  '# My talk¹\n# Three nodes hold a balance.¹\nuse etcd',
+  '# My talk¹\n# Three nodes hold¹ a balance¹.\nuse etcd',
   '# A text.¹\nset x 1',
 ];
 

@@ -71,6 +71,7 @@ export function relabel(value: string, labelled: string): string {
 export function emptyHiddenTexts(source: string, listHidden: (labelled: string) => readonly string[]): string {
   if (!source.includes('<!--') && !source.includes(']:')) return source;
   const labelled = source.replace(OPENING, (opening, offset: number) => `${opening}\ufdd0${offset}\ufdd0`);
+  if (labelled === source) return source;
   let to = 0;
   const ranges = listHidden(labelled).flatMap((text) => {
     const opening = LABELLED_OPENING.exec(text)?.[0];
