@@ -256,6 +256,8 @@ function warmStart(
     zk.log.push(txn);
     env.disk.write(txn);
   }
+  // This history counts as committed, so it must be durable from the start.
+  env.disk.syncInBackground();
   applyWholeLog(zk);
   zk.committed = lastZxid(zk);
 
