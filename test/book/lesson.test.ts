@@ -73,6 +73,8 @@ describe('a script read as a chapter', () => {
   it.each([
     ['# My talk\n# Three nodes hold a balance.', 'My talk', 'Three nodes hold a balance.'],
     ['# <!-- note: Wait. -->\n# My talk <!-- note: Smile. -->\n# Text.', 'My talk', 'Text.'],
+    ['# Ana writes to the leader, then\n# Ben reads.', 'a', 'Ana writes to the leader, then\nBen reads.'],
+    ['# See how a write reaches a\n# Cassandra replica.', 'a', 'See how a write reaches a\nCassandra replica.'],
     ['# Three nodes hold\n# a balance.', 'a', 'Three nodes hold\na balance.'],
     ['# Three nodes hold the balance of\n# Ana.', 'a', 'Three nodes hold the balance of\nAna.'],
     [`# ${'Long '.repeat(10)}nodes run\n# Cassandra.`, 'a', `${'Long '.repeat(10)}nodes run\nCassandra.`],

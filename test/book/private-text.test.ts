@@ -234,6 +234,8 @@ it.each([
   ['talk.cap', 'read x\n# Text <!-- old\n# <!-- note: b --> c -->\nread y', [2]],
   ['talk.md', 'Text.\n\n<!--\n## Old\n<!-- note: a -->\n-->\n\na --> b <!-- c --> `<!-- <!-- -->` <!-- d -->', []],
   ['talk.md', 'Text.\n\n<!--\nA <!-- note: b\nc\nd --> sentence.\n-->', []],
+  ['talk.md', 'Text.\n\n<!-- note: A comment starts with `<!--`. -->', []],
+  ['talk.md', 'Text.\n\n<!-- A mark is `<!-- word -->`. SECRET -->', [3]],
   ['talk.cap', '# `<!-- <!-- -->`\nset x "<!-- <!-- -->"\nquit\n# <!-- <!-- -->', []],
 ])('finds the comments that hold another in %s: %j', (file, text, lines) => {
   expect(findNestedComments(parse(text, file), text).map(({ at }) => at.line)).toEqual(lines);
