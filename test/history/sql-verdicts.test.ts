@@ -125,7 +125,6 @@ it.each([
   'set x 9007199254740992; add x 1; set x 9007199254740993; read x',
   'set x 9007199254740993; add x -5; read x',
   'set x -9007199254740992; begin; add x -1; read x; commit',
-  'set x 0.1; add x 1; read x',
   `set x 9007199254740992; ${UNANSWERED}; read x`,
 ])('is undecided about a sum that is not exact, unless another read shows a violation: %s', (statements) => {
   const script = `use mysql a b c; begin; read y; commit; partition c; set z 1; ${statements}`;
@@ -134,6 +133,14 @@ it.each([
   for (const text of [json, edn])
     expect(check(text).models).toMatchObject([{ valid: 'unknown', reason: expect.stringContaining('below 2^53') }]);
   expect(run(`${script}; read z@c`).own[0]).toBe(false);
+});
+
+it.each(['0.1', '19.99', '1.5'])('decides a history that adds to the fraction %s', (fraction) => {
+  const script = `use mysql a b c; begin; set x ${fraction}; commit; settle; partition c; add x 1; add x 2`;
+  for (const [node, isValid] of Object.entries({ a: true, c: false })) {
+    const { own, json, edn } = run(`${script}; read x@${node}`);
+    expect([own[0], check(json).valid, check(edn).valid]).toEqual([isValid, isValid, isValid]);
+  }
 });
 
 it('compares large integers exactly if nothing is added to them', () => {
