@@ -1,3 +1,4 @@
+import { groupBy } from '../core/arrays.ts';
 import type { Value } from '../core/client-value-types.ts';
 import { deepEqual } from '../core/copy.ts';
 import type { Operation } from './operation.ts';
@@ -49,6 +50,10 @@ export function findMissingUpdates(
   }
   return writes.filter((write) => missing.has(write));
 }
+
+/** True if `findMissingUpdates` would find any. */
+export const lacksUpdates = (writes: readonly Operation[], observed: ObservedValue): boolean =>
+  findCandidates(writes, observed).length > 0;
 
 function findCandidates(writes: readonly Operation[], observed: ObservedValue): readonly MissingUpdate[] {
   const possible = writes.filter(({ status, callRank }) => status !== 'fail' && callRank < observed.returnRank);
@@ -115,13 +120,14 @@ function findMissingElements(
   observed: ObservedValue,
 ): MissingUpdate[] {
   if (observed.value !== null && !Array.isArray(observed.value)) return [];
-  const elements: readonly unknown[] = (observed.value ?? []).flat();
+  const elements = groupBy<unknown, unknown>((observed.value ?? []).flat(), (element) => element);
+  const updatesByElement = groupBy(updates, ({ value }) => value);
   const required = requiredUpdates(base, updates, observed);
   return required.flatMap((update) => {
-    const ofSameElement = updates.filter(({ value }) => value === update.value);
-    const copies = elements.filter((element) => element === update.value).length;
+    const ofSameElement = updatesByElement.get(update.value) ?? [];
+    const copies = elements.get(update.value)?.length ?? 0;
     if (update.effect === 'append') {
-      const requiredCopies = ofSameElement.filter((other) => required.includes(other)).length;
+      const requiredCopies = requiredUpdates(base, ofSameElement, observed).length;
       return copies < requiredCopies ? [{ update, isCertain: copies === 0 }] : [];
     }
 
@@ -144,7 +150,8 @@ function findMissingIncrements(
   observed: ObservedValue,
 ): MissingUpdate[] {
   const required = requiredUpdates(base, updates, observed);
-  const negatedOptional = updates.filter((update) => !required.includes(update)).map(({ value }) => -Number(value));
+  const isRequired = new Set(required);
+  const negatedOptional = updates.filter((update) => !isRequired.has(update)).map(({ value }) => -Number(value));
   const shortfall = round(Number(base?.value ?? 0) + sumOf(required) - Number(observed.value));
   if (Number.isNaN(shortfall) || subsetSums(negatedOptional).has(shortfall)) return [];
 

@@ -2,9 +2,10 @@ import { groupBy } from '../../core/arrays.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { formatCount } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
+import { lacksUpdates } from '../../history/missing-updates.ts';
 import { type Command, type CommandContext, synchronousCommand } from '../../session/command.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
-import { findUpdatesMissedBy, isUnmarkedRead } from '../../session/missed-writes.ts';
+import { isUnmarkedRead, listWrites } from '../../session/missed-writes.ts';
 import type { SessionState } from '../../session/state.ts';
 import { type Line, type TableColumn, textBlock } from '../../view/block.ts';
 import type { OperationStats, ResultRecord } from '../../view/view-model.ts';
@@ -27,8 +28,9 @@ export const statsCommand: Command<null> = {
   run: synchronousCommand((context: CommandContext) => {
     const { results, nodes, open } = context.state;
     const stats = computeOperationStats(markStaleReads(context.state, [...results.map.values()]), nodes);
-    if (stats.length === 0) return { blocks: [textBlock(['no client operation has finished yet'])] };
-    const pending = `${formatCount(open.size, 'operation')} still pending and not counted`;
+    const pending =
+      open.size === 0 ? [] : [textBlock([`${formatCount(open.size, 'operation')} still pending and not counted`])];
+    if (stats.length === 0) return { blocks: [textBlock(['no client operation has finished yet']), ...pending] };
     const columns = COLUMNS.filter(({ isShown }) => isShown === undefined || stats.some(isShown));
     return {
       blocks: [
@@ -37,7 +39,7 @@ export const statsCommand: Command<null> = {
           columns: columns.map(({ title, align }): TableColumn => ({ title, align })),
           rows: stats.map((group) => columns.map(({ format }): Line => [format(group)])),
         },
-        ...(open.size === 0 ? [] : [textBlock([pending])]),
+        ...pending,
       ],
       row: { stats },
     };
@@ -47,9 +49,12 @@ export const statsCommand: Command<null> = {
 /** The session marks only the reads of a single value. This decides those of counters, sets and lists, as `expect` does. */
 function markStaleReads(state: SessionState, rows: readonly ResultRecord[]): readonly ResultRecord[] {
   const history = operationHistoryOf(state);
-  return rows.map((row) =>
-    isUnmarkedRead(row) ? { ...row, stale: findUpdatesMissedBy(state, row.n, undefined, history).length > 0 } : row,
-  );
+  const operations = new Map(history.map((operation) => [operation.id, operation]));
+  const writesByKey = groupBy(listWrites(state, history), ({ key }) => key);
+  return rows.map((row) => {
+    const read = isUnmarkedRead(row) ? operations.get(row.n) : undefined;
+    return read === undefined ? row : { ...row, stale: lacksUpdates(writesByKey.get(read.key) ?? [], read) };
+  });
 }
 
 /**
