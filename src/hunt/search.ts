@@ -90,7 +90,7 @@ function validateOperations(setup: ClusterSetup, statementCache: StatementCache)
   if (outcome !== 'refused') return undefined;
   return new Problem(
     'hunt writes with set, which this cluster rejects',
-    'choose a configuration that stores plain values',
+    'type `set x apple` on that cluster to see why, and change the setting',
   );
 }
 

@@ -10,7 +10,7 @@ import { systems } from '../harness/systems.ts';
 const VIEWS = [
   { view: 'full', claim: /\b(PC\/E.|P.\/EC)$/m, caveat: /does not prove a guarantee/ },
   { view: 'brief', claim: /\b(PC\/E.|P.\/EC)$/m, caveat: /cannot prove PC or EC/ },
-  { view: 'triangle', claim: /^.*╱.*╲.*\n.*(\S +╱|╲ +\S)/m, caveat: /not guaranteed/ },
+  { view: 'triangle', claim: /^.*╱.*╲.*\n.*(\S +╱|╲ +\S)/m, caveat: /no guarantee is declared/ },
 ];
 
 function isDeclaredLinearizable(system, options) {
