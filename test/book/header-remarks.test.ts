@@ -94,19 +94,26 @@ describe('in an exercise', () => {
   });
 });
 
-it('does not say that a removed element is back while a replica has yet to receive the removal', () => {
-  const session = openSession({});
-  executeVerbatim(
-    session,
-    'use riak datatype=set; append cart parking; settle; partition c; wait 2m; ana@a: remove cart parking; heal',
-  );
-  const [status] = renderWriteStatus(
-    takeSnapshot(session),
-    [{ key: 'cart', value: 'not parking', text: 'no parking' }],
-    false,
-  );
-  expect(toPlainText(status)).toBe('The removal of "parking" was acknowledged, but parking is on c.');
-});
+// An emptied set is absent in Redis, so its nodes show no trace of the removal. Riak keeps the set.
+it.each([
+  ['redis-active-active', 'The removal of "parking" was acknowledged, but parking is on c.'],
+  ['riak datatype=set', 'The removal of "parking" is on a and b.'],
+])(
+  'does not say that a removed element is back while a replica of %s has yet to receive the removal',
+  (system, text) => {
+    const session = openSession({});
+    executeVerbatim(
+      session,
+      `use ${system}; append cart parking; settle; partition c; wait 2m; ana@a: remove cart parking; heal`,
+    );
+    const [status] = renderWriteStatus(
+      takeSnapshot(session),
+      [{ key: 'cart', value: 'not parking', text: 'no parking' }],
+      false,
+    );
+    expect(toPlainText(status)).toBe(text);
+  },
+);
 
 it.each([
   ['etcd', ['shop: 4 pods desired, 3 running, one missing']],
