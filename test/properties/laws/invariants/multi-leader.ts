@@ -88,7 +88,7 @@ export const couchdb: Family = {
       'a restart would recover the documents': ({ memory, disk }) => deepEqual(new Map(disk.records), memory.docs.map),
     },
     onSend: {
-      'a replica shows a coordinator only the revisions on its disk': waitForFlush('opened'),
+      'a replica shows or confirms only the revisions on its disk': waitForFlush('opened', 'taken', 'pushed'),
 
       'an edit is acknowledged only once it is on a disk'(_node, { message: { kind, rev } }) {
         const hasRevision = ([, { leaves }]): boolean => leaves.some(({ id }) => id === rev);
