@@ -269,8 +269,9 @@ function markSubjectivelyDown(
 ): void {
   const instance = state.servers.get(server);
   if (instance === undefined || instance.down) return;
-  // The master can be marked down while it is connected, for reporting the replica role (`checkServerRole`).
-  if (!instance.disconnected && server !== state.master) return;
+  // The master can be marked down while it is connected, if it still reports the replica role (`checkServerRole`).
+  const isDemotedMaster = server === state.master && instance.info?.isMaster === false;
+  if (!instance.disconnected && !isDemotedMaster) return;
 
   instance.down = true;
   instance.wasDown = true;
