@@ -26,8 +26,12 @@ export const logShipping: Family = {
       return Math.max(disk.durable, loadedByRedis.get(memory) ?? 0);
     }
 
+    // PostgreSQL's `follow` restarts the server in place, and pg_rewind gives it the timeline history of its source
+    // (pg_rewind.c). So the next promotion may get a lower timeline than an earlier one, whose records are gone.
+    const isPostgres = isProcess(listNodes()[0], 'postgres');
+
     return {
-      neverFall: { 'the term': ({ term }) => term },
+      neverFall: isPostgres ? {} : { 'the term': ({ term }) => term },
       always: {
         'the entries that a node counts as flushed are on its disk': (node) =>
           node.memory.flushed <= durableLength(node),
@@ -48,6 +52,9 @@ export const logShipping: Family = {
         },
       },
       sampled: {
+        "timelines never fall along PostgreSQL's WAL": ({ memory: { log } }) =>
+          !isPostgres || log.items.every(({ term }, i) => i === 0 || log.at(i - 1).term <= term),
+
         'the disk has the start of the log': ({ memory: { log }, disk }) =>
           disk.records.every((entry, i) => isSameEntry(entry, log.at(i))),
 
