@@ -18,7 +18,7 @@ describe('a Riak delete that missed an update', () => {
     ['counter', 'add k 5', 'add k 1'],
     ['counter', 'add k 5; add k 2', 'add k 1; bo: add k 1'],
     ['counter', 'add k 5', 'add k 1 @b'],
-    ['set', 'append k p', 'remove k p'],
+    ['set', 'append k p; append k q', 'remove k p'],
   ])('leaves the whole %s of `%s` after `%s`', (type, start, update) => {
     const script = `riak datatype=${type}; ${start}; ana: read k; bo: ${update}; ana: delete k`;
     expect(why(script)).toContain(SURVIVED);
@@ -37,8 +37,13 @@ describe('a Riak delete that missed an update', () => {
   it('leaves an emptied set, which is not called absent', () => {
     const apart = 'partition c; remove s@a p; ana: delete s@c; heal; settle';
     const answer = why(`riak datatype=set r=1 w=1; append s p; settle; ${apart}; why 6 #`);
-    expect(answer).toContain(SURVIVED);
+    expect(answer).toContain('survived as a sibling of the tombstone');
     expect(answer).toContain('s is now [] on every replica');
+  });
+
+  it('leaves nothing of a set from which an element is removed afterwards', () => {
+    const script = 'riak datatype=set; append s p; append s q; ana: read s; delete s; ana: remove s p; why 5 #';
+    expect(why(script)).toContain('survived as a sibling of the tombstone');
   });
 
   it('leaves nothing of a counter that starts again afterwards', () => {
