@@ -42,6 +42,11 @@ describe.each(systemsWith('begin'))('a transfer on %s', (system) => {
     expect(remedies[0].caveat).toContain(OUTSIDE);
   });
 
+  it('warns of a first attempt at the credit after a short wait', () => {
+    const { remedies } = followAdvice(`${cutOff}; read alice; wait 1s; add bob 30 @a`, 'read bob');
+    expect(remedies[0].caveat).toContain(OUTSIDE);
+  });
+
   it('gives no such warning once its client has rolled back', () => {
     const { remedies } = followAdvice(`${cutOff}; add bob 30; rollback; add bob 30 @a`, 'read bob');
     expect(remedies[0]).toMatchObject({ command: 'heal; add bob 30 @a', caveat: undefined });
