@@ -21,11 +21,9 @@ const FOLLOW_UP_WEIGHTS = [3, 2, 2, 2];
 /** A compare-and-set expects one of this many latest values. */
 const RECENT_VALUES = 3;
 
-/**
- * `no-violation`: the run finished without a violation. `unchecked`: it finished, but could not be judged. Otherwise it
- * was cut short, for the reason that `LineOutcome` gives.
- */
-export type ScheduleOutcome = GoalViolation | 'no-violation' | 'unchecked' | Exclude<LineOutcome, 'done'>;
+/** An `unchecked` run finished, but could not be judged. Any other was cut short. */
+export type InconclusiveReason = 'unchecked' | Exclude<LineOutcome, 'done'>;
+export type ScheduleOutcome = GoalViolation | 'no-violation' | InconclusiveReason;
 
 /**
  * Generates and executes one run, command by command. Each choice sees the current cluster state,

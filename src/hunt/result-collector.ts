@@ -1,3 +1,4 @@
+import type { InconclusiveReason } from './random-fault-schedule.ts';
 import type { HuntCounterexample, TrialResult } from './run-trials.ts';
 import type { HuntLimits } from './search-limits.ts';
 
@@ -8,10 +9,7 @@ export interface HuntTotals {
   operations: number;
   faults: number;
   /** The number of runs without a verdict. */
-  inconclusive: number;
-  /** How many of those ended at a rejected command, and how many could not be judged. The others reached the event limit. */
-  rejected: number;
-  unchecked: number;
+  readonly inconclusive: Record<InconclusiveReason, number>;
 }
 
 /** A run that ended with an internal error. */
@@ -38,9 +36,7 @@ export class RunResultCollector {
     us: 0,
     operations: 0,
     faults: 0,
-    inconclusive: 0,
-    rejected: 0,
-    unchecked: 0,
+    inconclusive: { 'budget-exhausted': 0, refused: 0, unchecked: 0 },
   };
   end: HuntTermination | undefined;
   private readonly bounds: HuntLimits;
@@ -73,9 +69,7 @@ export class RunResultCollector {
     tally.us += result.us;
     tally.operations += result.operations;
     tally.faults += result.faults;
-    if (result.inconclusive) tally.inconclusive++;
-    if (result.rejected) tally.rejected++;
-    if (result.unchecked) tally.unchecked++;
+    if (result.inconclusive !== undefined) tally.inconclusive[result.inconclusive]++;
     if (result.found !== undefined) this.end = { kind: 'found', at, found: result.found };
     else if (tally.events >= this.bounds.events) this.end = { kind: 'none', because: 'events' };
     else if (at >= this.bounds.runs) this.end = { kind: 'none', because: 'runs' };

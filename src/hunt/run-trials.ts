@@ -5,7 +5,7 @@ import { runToCompletion } from '../core/run-to-completion.ts';
 import { parseDuration } from '../core/units.ts';
 import { formatUseCommand } from '../session/script.ts';
 import type { ClusterSetup } from '../session/state.ts';
-import { RandomSchedule, type ScheduleOutcome } from './random-fault-schedule.ts';
+import { type InconclusiveReason, RandomSchedule, type ScheduleOutcome } from './random-fault-schedule.ts';
 import { type ClusterCandidates, type HuntLimits, MAX_EVENTS_PER_RUN } from './search-limits.ts';
 import { sampleProfile } from './swarm-testing-profile.ts';
 import type { ExpectationChecker, HuntGoal } from './target-violation.ts';
@@ -26,12 +26,8 @@ export interface TrialResult {
   readonly us: number;
   readonly operations: number;
   readonly faults: number;
-  /** True if the run has no verdict. Unless one of the next two is true, it reached the event limit. */
-  readonly inconclusive: boolean;
-  /** True if a rejected command cut it short. */
-  readonly rejected: boolean;
-  /** True if it finished, but could not be judged. */
-  readonly unchecked: boolean;
+  /** Why the run has no verdict, if it has none. */
+  readonly inconclusive: InconclusiveReason | undefined;
   readonly found: HuntCounterexample | undefined;
 }
 
@@ -135,9 +131,7 @@ function toTrialResult(trial: Trial, outcome: ScheduleOutcome): TrialResult {
     us: state.world.nowUs,
     operations: state.history.items.length + state.open.size,
     faults: trial.faults,
-    inconclusive: typeof outcome === 'string' && outcome !== 'no-violation',
-    rejected: outcome === 'refused',
-    unchecked: outcome === 'unchecked',
+    inconclusive: typeof outcome === 'string' && outcome !== 'no-violation' ? outcome : undefined,
     found: typeof outcome === 'string' ? undefined : toCounterexample(trial, setup, outcome),
   };
 }

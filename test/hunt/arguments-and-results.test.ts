@@ -95,9 +95,7 @@ describe('hunt results', () => {
     us: 5,
     operations: 2,
     faults: 1,
-    inconclusive: false,
-    rejected: false,
-    unchecked: false,
+    inconclusive: undefined,
     found: undefined,
     ...overrides,
   });
@@ -107,8 +105,8 @@ describe('hunt results', () => {
     const result = fc.constantFrom<RunOrError>(
       makeResult(),
       makeResult(),
-      makeResult({ inconclusive: true }),
-      makeResult({ inconclusive: true, rejected: true }),
+      makeResult({ inconclusive: 'budget-exhausted' }),
+      makeResult({ inconclusive: 'refused' }),
       makeResult(),
       makeResult({ found }),
       { error: 'a bug' },
@@ -166,9 +164,7 @@ describe('hunt results', () => {
       us: 3_600_000_000,
       operations: 1,
       faults: 0,
-      inconclusive: 2,
-      rejected: 0,
-      unchecked: 0,
+      inconclusive: { 'budget-exhausted': 2, refused: 0, unchecked: 0 },
     };
     expect(isProblem(hunt) ? '' : describeSearchEffort(hunt, tally)).toBe(
       'tried with seed 1: 1 operation, no faults, 12,345,678 events, 1 h of virtual time; 2 runs exceeded 40,000 events and were inconclusive',
@@ -179,11 +175,11 @@ describe('hunt results', () => {
     // This cluster rejects every `cas`.
     const hunt = createHunt('diverged', 'cassandra commit-level=SERIAL', { runs: 10, faults: [] });
     const { tally } = runToCompletion(runHunt(hunt));
-    expect(tally.rejected).toBeGreaterThan(1);
-    const rejections = `${tally.rejected} runs ended at a command that the cluster rejects and were inconclusive`;
+    expect(tally.inconclusive.refused).toBeGreaterThan(1);
+    const rejections = `${tally.inconclusive.refused} runs ended at a command that the cluster rejects and were inconclusive`;
     expect(describeSearchEffort(hunt, tally).split('; ').slice(1)).toEqual([rejections]);
 
-    const withLongRun = { ...tally, inconclusive: tally.inconclusive + 1 };
+    const withLongRun = { ...tally, inconclusive: { ...tally.inconclusive, 'budget-exhausted': 1 } };
     expect(describeSearchEffort(hunt, withLongRun).split('; ').slice(1)).toEqual([
       '1 run exceeded 40,000 events and was inconclusive',
       rejections,
