@@ -46,16 +46,8 @@ export function onRepair(
   const ranges = Array.from({ length: ring.size }, (_, range) => range).filter(
     (range) => !localRanges || ring.replicasOfRange(range).includes(env.self),
   );
-  const canCompare = (among: (node: MachineId) => boolean): boolean =>
-    ranges.some((range) => ring.replicasOfRange(range).filter(among).length > 1);
-  if (!canCompare((node) => nodes.includes(node))) {
-    endWithoutComparing(
-      env,
-      effects,
-      op,
-      nodes,
-      canCompare(() => true),
-    );
+  if (!ranges.some((range) => ring.replicasOfRange(range).filter((node) => nodes.includes(node)).length > 1)) {
+    endWithoutComparing(env, effects, op, nodes);
     return;
   }
 
@@ -78,13 +70,12 @@ export function onRepair(
 
 /** Ends a repair whose `nodes` share no range. That is an error unless no key has a second replica (`getNeighbors`). */
 function endWithoutComparing(
-  { config: { names } }: CassandraEnv,
+  { config: { names, ring } }: CassandraEnv,
   effects: CassandraEffects,
   op: OpId,
   nodes: readonly MachineId[],
-  isReplicated: boolean,
 ): void {
-  if (!isReplicated) {
+  if (ring.replicasOfRange(0).length === 1) {
     effects.reply(op, { kind: 'result', status: 'ok', note: 'Replication factor is 1. No repair is needed' });
     return;
   }
