@@ -16,7 +16,7 @@ import type { TuiResult, TuiState } from './tui-state.ts';
 // An empty line submits directly after a line was added, unless that ends in a question mark: the reader may expect a
 // look-up, and press Enter to close it. At any other time it asks first. Only `skip` reads on and leaves the draft.
 
-const ASK = 'Submit your draft? Press Enter again, or type skip to go on without it.';
+const ASK = 'Press Enter again to submit your draft, or type skip to go on without it.';
 const SUBMIT_OR_SKIP = 'Your draft is not submitted. Type submit, or skip to go on without it.';
 const RAN_AS_COMMAND = 'That is a command. To add it to your draft, end it with a full stop.';
 
