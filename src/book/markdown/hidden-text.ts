@@ -3,16 +3,18 @@ import { listComments } from './html.ts';
 import { innermostTokens, LessonLexer } from './lexer.ts';
 
 // Finds the comments among marked's tokens, and empties them in the source. Tokens have no positions, and the source
-// may be a quoted YAML string or have `# ` before each line. So each `<!--` and `[` gets a numbered label before the
-// source is lexed: a token that starts with `<!--‹7›` starts at the only such place in the source.
+// may be a quoted YAML string or have `# ` before each line. So each `<!--` and `[` is labelled with its offset in the
+// source before it is lexed: a token that starts with `<!--‹7›` starts at offset 7.
 
 /** The comments that change what a reader sees, and Marp's `fit`, which is part of a heading's slug. */
 const MARKS: readonly string[] = ['', 'word', 'pause', 'background', '/background', 'fit'];
+/** Text without a match has no comment and no link definition, and need not be lexed. */
+const MAY_HIDE = /<!--|\]:/;
 /** A comment other than a mark, or a bracket that may start a link definition. */
 const OPENING = new RegExp(String.raw`<!--(?!-?>|\s*(?:${MARKS.join('|')})\s*-->)|\[(?!\^|\s*\])`, 'g');
 /** U+FDD0 is reserved for internal use, so no text has it. */
 const LABEL = /\ufdd0\d+\ufdd0/g;
-const LABELLED_OPENING = /^(?:<!--|\[)\ufdd0\d+\ufdd0/;
+const LABELLED_OPENING = /^(?:<!--|\[)\ufdd0(\d+)/;
 /** Text that may be a link's label, unless it is that of a definition in a code sample. */
 const BRACKETED = /\[(?:\\.|[^\\[\]])*\](?!: #)/gs;
 
@@ -38,7 +40,7 @@ export function findEnd(source: string, from: number, text: string): number {
 
 /** The comments, and the link definitions that serve as comments, such as `[//]: # (text)`, in order. */
 export function listHiddenTexts(tokens: readonly Token[], keepsTags: boolean = false): readonly string[] {
-  const candidates = tokens.filter(({ raw }) => raw.includes('<!--') || raw.includes(']:'));
+  const candidates = tokens.filter(({ raw }) => MAY_HIDE.test(raw));
   return innermostTokens(candidates, keepsTags).flatMap(({ type, raw, href }: Tokens.Generic) => {
     if (type === 'html') return listComments(raw);
     return type === 'def' && (href === '' || href.startsWith('#')) ? raw.trim() : [];
@@ -46,7 +48,7 @@ export function listHiddenTexts(tokens: readonly Token[], keepsTags: boolean = f
 }
 
 export const listHiddenInFragment = (markdown: string, keepsTags: boolean = false): readonly string[] =>
-  /<!--|\]:/.test(markdown) ? listHiddenTexts(new LessonLexer(keepsTags).blockTokens(markdown), keepsTags) : [];
+  MAY_HIDE.test(markdown) ? listHiddenTexts(new LessonLexer(keepsTags).blockTokens(markdown), keepsTags) : [];
 
 /** Keeps each line's indentation and its `>` or `#`. `filler` keeps an inner line from ending the paragraph. */
 const emptyLines = (text: string, filler: string): string =>
@@ -55,47 +57,41 @@ const emptyLines = (text: string, filler: string): string =>
     .replace(/(\n[ \t>#]*)[^\n]*(?=(\n?))/g, (_, start, end) => start + (end ? filler : ''));
 
 /** Labels match regardless of case and line wrapping. */
-const normalizeLabel = (label: string): string =>
-  label
-    .replace(LABEL, '')
-    .toLowerCase()
-    .replace(/\s[\s>#]*/g, ' ');
+const normalizeLabel = (label: string): string => label.toLowerCase().replace(/\s[\s>#]*/g, ' ');
 
-/** Gives the value of a YAML string the labels of its source. */
-export function relabel(value: string, labelled: string): string {
-  const labels = labelled.matchAll(LABEL);
-  return value.replace(OPENING, (opening) => opening + (labels.next().value?.[0] ?? ''));
-}
-
-/** Empties what `listHidden` finds, keeping the lines. A definition keeps its label and target if a link uses it. */
-export function emptyHiddenTexts(source: string, listHidden: (labelled: string) => readonly string[]): string {
-  if (!source.includes('<!--') && !source.includes(']:')) return source;
-  const labelled = source.replace(OPENING, (opening, offset: number) => `${opening}\ufdd0${offset}\ufdd0`);
-  if (labelled === source) return source;
+/**
+ * Empties in `source` what `listHidden` finds in `markdown`, keeping the lines. The two differ if the source is a YAML
+ * string. A definition keeps its label and target if a link uses it.
+ */
+export function emptyHiddenTexts(
+  source: string,
+  listHidden: (labelled: string) => readonly string[],
+  markdown: string = source,
+): string {
+  if (!MAY_HIDE.test(source) || source.search(OPENING) < 0) return source;
+  const openings = source.matchAll(OPENING);
+  const labelled = markdown.replace(OPENING, (opening) => `${opening}\ufdd0${openings.next().value?.index}\ufdd0`);
   let to = 0;
-  const ranges = listHidden(labelled).flatMap((text) => {
-    const opening = LABELLED_OPENING.exec(text)?.[0];
-    const from = opening === undefined ? -1 : labelled.indexOf(opening, to);
-    if (from < 0) return [];
-    to = text.endsWith('-->') ? labelled.indexOf('-->', from) + '-->'.length : findEnd(labelled, from, text);
+  const ranges = listHidden(labelled).flatMap((hidden) => {
+    const from = Number(LABELLED_OPENING.exec(hidden)?.[1] ?? -1);
+    if (from < to) return [];
+    const text = hidden.replace(LABEL, '');
+    to = text.endsWith('-->') ? source.indexOf('-->', from) + '-->'.length : findEnd(source, from, text);
     return { from, to, text: '' };
   });
 
-  const linkLabels = new Set(replaceRanges(labelled, ranges).match(BRACKETED)?.map(normalizeLabel));
+  const linkLabels = new Set(replaceRanges(source, ranges).match(BRACKETED)?.map(normalizeLabel));
   const emptied = ranges.map(({ from, to }) => {
-    const text = labelled.slice(from, to).replace(LABEL, '');
+    const text = source.slice(from, to);
     const [, inside, end] = /^<!--(.*?)(-->)?$/s.exec(text) ?? [];
     if (inside !== undefined) return { from, to, text: `<!--${emptyLines(inside, '.')}${end ?? ''}` };
 
     const isLinked = linkLabels.has(normalizeLabel(text.slice(0, text.indexOf(']:') + 1)));
     const kept = isLinked ? /^.*?\]:[\s>]*\S*/s.exec(text)?.[0] : undefined;
     // Without a title, a definition would take a next line in quotes or brackets as one.
-    const title = /^[\s>#]*["'(]/.test(labelled.slice(to)) ? ' ()' : '';
-    return {
-      from,
-      to,
-      text: (kept ?? '[//]: #') + title + emptyLines(text.slice(kept?.length), '').replace(/^ +/, ''),
-    };
+    const title = /^[\s>#]*["'(]/.test(source.slice(to)) ? ' ()' : '';
+    const lineEnds = emptyLines(text.slice(kept?.length), '').replace(/^ +/, '');
+    return { from, to, text: (kept ?? '[//]: #') + title + lineEnds };
   });
-  return replaceRanges(labelled, emptied).replace(LABEL, '');
+  return replaceRanges(source, emptied);
 }
