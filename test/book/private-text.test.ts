@@ -110,6 +110,30 @@ lesson: |
     );
   });
 
+  it('tells a command from a text that quotes it, in a guess as in an exercise', () => {
+    const text = `~~~guess
+ask: What?
+hint: Not \`expect "<!-- value -->"\`. <!-- SECRET -->
+choices:
+  - { text: one, expect: expect "<!-- value -->" }
+  - { text: two, value: 2 }
+~~~
+~~~cap
+set x "<!-- value -->"; read x
+~~~
+~~~exercise
+kind: do
+slug: write
+title: Write
+question: Write.
+goal: expect x@a = "<!-- v -->"
+solution: set x "<!-- v -->"
+lesson: Type \`set x "<!-- v -->"\`. <!-- SECRET -->
+~~~`;
+    expect(parseLesson(text, 'talk.md').problems).toEqual([]);
+    expect(strip(text)).toBe(text.replaceAll('SECRET -->', '-->'));
+  });
+
   it('removes the # comments among commands that no reader sees', () => {
     const text = `~~~guess
 ask: What?
@@ -196,6 +220,8 @@ describe('a comment in a text that names stored answers or a link', () => {
     ['the title', '# Title <!-- c -->\n\nText.', 1],
     ['the title in the front matter', '---\ntitle: Title <!-- c -->\n---\nText.', 2],
     ['a heading without a slug', '# Title\n\n## One <!-- c -->\n\nText.', 3],
+    ['a heading, from which it goes on', '# Title\n\n## One <!-- c\nd -->\n\nText.', 3],
+    ['an underlined heading', '# Title\n\nOne\ntwo <!-- c -->\n---\n\nText.', 4],
     ['a guess', GUESS.replace('retrun?', 'return? <!-- c -->'), 4],
     ['a question', QUIZ.replace('three?', 'three?\n  <!-- c\n  d -->'), 8],
     ['a choice', QUIZ.replace('all of them', 'all <!-- c -->'), 10],
