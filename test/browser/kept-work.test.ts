@@ -99,3 +99,17 @@ it('a second tap on Submit answer ticks no key point, but a later one does', asy
   await tapAt(3);
   await expect.poll(() => point.getByRole('checkbox').isChecked()).toBe(true);
 });
+
+it('Back from a look ahead returns the bookmark, with its command', async () => {
+  const page = await openPage(`${await exportPage()}#1.1`);
+  await page.getByRole('textbox', { name: 'Command', exact: true }).fill('set x mine');
+  await page.keyboard.press('Enter');
+  const command = page.locator('.log-command', { hasText: 'set x mine' });
+  await command.waitFor();
+  await page.evaluate('location.hash = "1.3"');
+  await heading(page, 'The same partition in Cassandra').waitFor();
+  await page.goBack();
+  await command.waitFor();
+  await page.reload();
+  await command.waitFor();
+});

@@ -33,6 +33,15 @@ describe('an edited heading', () => {
     expect(sectionOf(await reopen(reader, lesson('## Summary\n\nText.\n')))).toBe('Summary');
   });
 
+  it('is not taken for a section with another number', async () => {
+    const first = task('Exercise 1', 'use redis');
+    const reader = await readerAt('exercise-2', {}, lesson(first, task('Exercise 2', 'use etcd')));
+    await reader.type('crash c');
+    const reopened = await reopen(reader, lesson(first));
+    expect(sectionOf(reopened)).toBe('Start');
+    expect(reopened.state.notice).toContain('is gone');
+  });
+
   it('is not taken for another section if its own was deleted', async () => {
     const after = task('After', 'use redis');
     const reader = await readerAt('healing', {}, lesson(task('Healing', 'use etcd'), after));
@@ -56,30 +65,4 @@ it.each(['right', 'wrong', 'passed'])('practice stores a miss at once, and once 
   await reader.type({ right: answer, wrong: '98', passed: 'skip' }[how]);
   expect(skills()).toMatchObject([{ right: 0, wrong: 1, level: 0 }]);
   expect(practiceRoundOf(reader.state).results).toEqual([false]);
-});
-
-describe("a browser's Back button", () => {
-  /** Leaves a place for 1.9, and comes back. */
-  async function leaveAndReturn(place: string, ...lines: string[]) {
-    const reader = await readerAt(place);
-    for (const line of lines) await reader.type(line);
-    const { chapter, reading, panel, activity } = reader.state;
-    await reader.type('learn 1.9');
-    const location = { chapter, scene: reading.scene, isRevisit: true };
-    reader.dispatch({ type: 'follow-link', location, visited: { chapter, reading, panel, activity } });
-    await reader.waitUntilIdle();
-    return reader;
-  }
-
-  it('moves the bookmark only once the reader goes on', async () => {
-    const reader = await leaveAndReturn('1.1');
-    expect(reader.state.progress.at.section).toBe('summary');
-    await reader.type('set x 1');
-    expect(reader.state.progress.at).toMatchObject({ section: 'whom-do-i-ask', typed: ['set x 1'] });
-  });
-
-  it('takes the bookmark back to an unfinished attempt', async () => {
-    const reader = await leaveAndReturn('4.3.1', 'wait 1s');
-    expect(reader.state.progress.at).toMatchObject({ section: 'and-if-b-is-gone', typed: ['wait 1s'] });
-  });
 });

@@ -1,3 +1,5 @@
+import type { Bookmark } from '../../../book/progress.ts';
+import { deepEqual } from '../../../core/copy.ts';
 import { isProblem } from '../../../core/problem.ts';
 import { isHalfSolved } from '../../../reader/controller/attempts.ts';
 import { currentChapter, type VisitedPage } from '../../../reader/controller/book-state.ts';
@@ -27,8 +29,8 @@ import type { WebStore } from './store.ts';
 //   #run=…             a run link: commands that run in a sandbox of their own (`state.link`)
 //
 // A detour is a visit to a section that the reader has looked up, such as a search result. It moves no bookmark.
-// Nor do Back and Forward, which are told from a link by the state that every entry gets once it has been shown.
 
+/** The state of a history entry that has been shown, which tells Back and Forward from a link. */
 const SHOWN_ENTRY = 'shown';
 
 function hashOf(state: PageState): string {
@@ -77,7 +79,12 @@ export function syncBrowserHistory(store: WebStore, hasLanding: boolean): void {
   // A link to an exercise starts it over, so the URL names its scene and a reload resumes instead.
   if (isKnown && (shownHash !== location.hash || history.state === null)) writeHistory('replaceState', shownHash);
 
+  // Back and Forward take the bookmark along. These are where they last took it, and where the reader last put it.
+  let passedBookmark: Bookmark | undefined;
+  let ownBookmark = store.state.progress.at;
+
   store.subscribe(() => {
+    if (!deepEqual(store.state.progress.at, passedBookmark)) ownBookmark = store.state.progress.at;
     const hash = hashOf(store.state);
     if (hash !== shownHash) writeHistory('pushState', hash, isLookingUp(store.state));
     shownHash = hash;
@@ -88,15 +95,17 @@ export function syncBrowserHistory(store: WebStore, hasLanding: boolean): void {
   // The store calls the listener above only after this one has updated `shownHash`, so it adds no second entry.
   window.addEventListener('hashchange', () => {
     const name = linkedName(location.hash);
-    const { chapters, progress, reading } = store.state;
-    // The landing page goes on from the bookmark, not from a page that Back has passed through.
-    if (hasLanding && location.hash === '' && reading.revisitedAt !== undefined)
-      openPlace(store, sceneHash(chapters, bookmarkedLocation(chapters, progress.at)).slice(1), visitedPages);
+    const isRevisit = history.state !== null;
+    const { chapters } = store.state;
+    // A reader who goes back as far as the landing page is leaving, and has only passed through the scenes on the way.
+    if (hasLanding && location.hash === '' && isRevisit && passedBookmark !== undefined)
+      openPlace(store, sceneHash(chapters, bookmarkedLocation(chapters, ownBookmark)).slice(1), visitedPages);
 
     if (name === undefined) openView(store, hasLanding);
     else openPlace(store, name, visitedPages);
+    passedBookmark = isRevisit ? store.state.progress.at : undefined;
     shownHash = hashOf(store.state);
-    if (shownHash !== location.hash || history.state === null) writeHistory('replaceState', shownHash);
+    if (shownHash !== location.hash || !isRevisit) writeHistory('replaceState', shownHash);
   });
 }
 
@@ -143,5 +152,5 @@ function openPlace(store: WebStore, name: string, visitedPages: ReadonlyMap<stri
   if (state.running !== undefined) store.dispatch({ type: 'cancel-command' });
   // A link to a whole scene finds it as it was left. A link to one of its parts opens it afresh.
   const visited = place.part === undefined ? visitedPages.get(sceneHash(state.chapters, place)) : undefined;
-  store.dispatch({ type: 'follow-link', location: { ...place, isRevisit: history.state !== null }, visited });
+  store.dispatch({ type: 'follow-link', location: place, visited });
 }
