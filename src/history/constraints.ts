@@ -14,6 +14,15 @@ export type Constraint<Value = number> = readonly [
   value: Value,
 ];
 
+/** A transaction's read, write or constraint. Its key is an index. A constraint has the `position` of the read or write before it. */
+export interface Step {
+  readonly row: number;
+  readonly position: number;
+  readonly f: 'r' | 'w' | Constraint[1];
+  readonly key: number;
+  readonly value: number;
+}
+
 const KINDS = ['is', 'is-not', 'add'] as const;
 /** A constraint in any notation, or what PowerShell leaves of a list in a CSV file. */
 const RESEMBLES_CONSTRAINT = /\d\W+(is|is.?not|add)\W|is-not|System\.Object\[\]/;

@@ -1,13 +1,21 @@
-import { addToGroup } from '../../core/arrays.ts';
+import { addToGroup, groupBy } from '../../core/arrays.ts';
 import { lowerBound } from '../../core/order.ts';
-import { FAIL, type HistoryColumns, OK, READ, type TransactionColumns, WRITE } from '../../history/columns.ts';
-import { type Constraint, decodeConstraints } from '../../history/constraints.ts';
+import {
+  FAIL,
+  formatColumnValue,
+  type HistoryColumns,
+  OK,
+  READ,
+  type TransactionColumns,
+  WRITE,
+} from '../../history/columns.ts';
+import { decodeConstraints, type Step } from '../../history/constraints.ts';
 import { MicroOperationBuffer } from '../../history/storage/micro-operations.ts';
 import { NO_VALUE, ValueDictionary } from '../../history/value-dictionary.ts';
 import { swapInitialValue } from '../initial-values.ts';
-import type { ConsistencyModel, SearchLimit, TypedHistory } from '../model.ts';
+import type { CheckerOptions, CheckProgress, ConsistencyModel, SearchLimit, TypedHistory, Verdict } from '../model.ts';
 import { undecidedAt } from '../shared/search-limits.ts';
-import { withUnknownSums } from './unknown-sums.ts';
+import { checkWithUnknownSums } from './unknown-sums.ts';
 
 // The checkers know only reads and writes, so each constraint becomes a read of a private key. Every write of the real
 // key also writes its private keys, which therefore have the same versions. For "x is not 5":
@@ -35,18 +43,25 @@ type Access = readonly [key: number, value: number];
 interface Translation {
   /** The names of the keys, with any that it adds. */
   readonly keys: readonly string[];
-  /** Undefined if it has none for this constraint. */
-  readFor(constraint: Constraint, row: number): Access | undefined;
+  /** Undefined if it has none for this constraint, which is one of the steps of `transaction`. */
+  readFor(constraint: Step, transaction: readonly Step[]): Access | undefined;
   /** The further writes that go with one of this exact value. */
-  writesFor(key: string, value: number): readonly Access[];
+  writesFor(key: number, value: number): readonly Access[];
 }
+
+const isAccess = ({ f }: Step): boolean => f === 'r' || f === 'w';
 
 /** Makes a checker of transactions respect their constraints. Its verdicts never show a private key. */
 export function withConstraints(check: ConsistencyModel['check']): ConsistencyModel['check'] {
-  const checkRegisters = withUnknownSums(withValueConstraints(check));
   return function* (recorded, options) {
-    if (!hasConstraints(recorded.columns)) return yield* check(recorded, options);
-    if (recorded.types[0].name === 'rw-register') return yield* checkRegisters(recorded, options);
+    const { columns, types } = recorded;
+    const { transactions, expected } = columns;
+    if (transactions === undefined || expected.every((code) => code === NO_VALUE))
+      return yield* check(recorded, options);
+    if (types[0].name === 'rw-register') {
+      const steps = listSteps(columns, transactions);
+      return yield* checkWithUnknownSums(columns, steps, options, checkSteps.bind(undefined, check, recorded));
+    }
 
     const verdict = yield* check(recorded, options);
     if (verdict.valid !== true) return verdict;
@@ -54,106 +69,111 @@ export function withConstraints(check: ConsistencyModel['check']): ConsistencyMo
   };
 }
 
-const hasConstraints = ({ expected }: HistoryColumns): boolean => expected.some((code) => code !== NO_VALUE);
+function* checkSteps(
+  check: ConsistencyModel['check'],
+  recorded: TypedHistory,
+  steps: readonly Step[],
+  options: CheckerOptions,
+): Generator<CheckProgress, Verdict> {
+  const { columns } = recorded;
+  const likelyReads = toLikelyReads(columns, steps);
+  const checkAccesses = (): Generator<CheckProgress, Verdict> =>
+    check(translate(recorded, steps.filter(isAccess), likelyReads) as TypedHistory, options);
+  if (steps.every(isAccess)) return yield* checkAccesses();
 
-function withValueConstraints(check: ConsistencyModel['check']): ConsistencyModel['check'] {
-  return function* (recorded, options) {
-    const { columns } = recorded;
-    const { transactions } = columns;
-    if (transactions === undefined || !hasConstraints(columns)) return yield* check(recorded, options);
+  const guessed = translate(recorded, steps, likelyReads);
+  const attempt = guessed && (yield* check(guessed, { ...options, verdictOnly: true }));
+  if (attempt?.valid === true) return attempt;
 
-    const constraints = Array.from(columns.expected, (code) => listConstraints(columns, code));
-    const guessed = translate(recorded, transactions, constraints, toLikelyReads(columns, transactions));
-    const attempt = guessed && (yield* check(guessed, { ...options, verdictOnly: true }));
-    if (attempt?.valid === true) return attempt;
+  const extended = translate(recorded, steps, toPrivateKeys(columns, steps));
+  const exact = extended === undefined ? undecidedAt(SIZE_LIMIT) : yield* check(extended, options);
+  if (exact.valid === true) return exact;
 
-    const extended = translate(recorded, transactions, constraints, toPrivateKeys(columns, constraints.flat()));
-    const exact = extended === undefined ? undecidedAt(SIZE_LIMIT) : yield* check(extended, options);
-    if (exact.valid === true) return exact;
-
-    // A violation that needs no constraint has the better explanation, but the valid prefix may be shorter.
-    const { valid, witness = [], prefix, unplaced } = exact;
-    const validPrefix = prefix === undefined || unplaced === undefined ? {} : { prefix, unplaced };
-    const plain = yield* check(recorded, options);
-    if (plain.valid === false) return { ...plain, ...validPrefix };
-    if (valid === 'undecided') return exact;
-    const figures = [{ name: 'no-order', value: 1 }];
-    return { valid, witness, reason: explain(columns, witness), figures, ...validPrefix };
-  };
+  // A violation that needs no constraint has the better explanation, but the valid prefix may be shorter.
+  const { valid, witness = [], prefix, unplaced } = exact;
+  const validPrefix = prefix === undefined || unplaced === undefined ? {} : { prefix, unplaced };
+  const plain = yield* checkAccesses();
+  if (plain.valid === false) return { ...plain, ...validPrefix };
+  if (valid === 'undecided') return exact;
+  const figures = [{ name: 'no-order', value: 1 }];
+  return { valid, witness, reason: explain(columns, steps, witness), figures, ...validPrefix };
 }
 
-function listConstraints(columns: HistoryColumns, code: number): readonly Constraint[] {
-  const constraints = decodeConstraints(columns.dictionary, code);
-  return constraints.map(([position, f, key, value]) => [position, f, key, swapInitialValue(columns, key, value)]);
+/** In order of row and position. */
+function listSteps(columns: HistoryColumns, { from, f, key, value }: TransactionColumns): readonly Step[] {
+  const indexOfKey = new Map(columns.keys.map((name, k) => [name, k]));
+  const steps: Step[] = [];
+  for (const [row, code] of columns.expected.entries()) {
+    for (let m = from[row]; m < from[row + 1]; m++)
+      steps.push({ row, position: m - from[row] + 1, f: f[m] === READ ? 'r' : 'w', key: key[m], value: value[m] });
+    for (const [position, kind, name, stated] of decodeConstraints(columns.dictionary, code)) {
+      const k = indexOfKey.get(name) as number;
+      if (kind === 'add' && columns.status[row] === FAIL) continue;
+      steps.push({ row, position, f: kind, key: k, value: swapInitialValue(columns, k, stated) });
+    }
+  }
+  return steps.sort((a, b) => a.row - b.row || a.position - b.position);
+}
+
+function givesValueOf(constraint: Step, { row, position, key }: Step): boolean {
+  return constraint.f === 'is' && constraint.row === row && constraint.position === position && constraint.key === key;
 }
 
 /** Undefined if a constraint has no read, or the result would be too large. */
 function translate(
   { columns, types }: TypedHistory,
-  { from, f, key, value }: TransactionColumns,
-  constraintsByRow: readonly (readonly Constraint[])[],
+  steps: readonly Step[],
   { keys, readFor, writesFor }: Translation,
 ): TypedHistory | undefined {
+  const { from } = columns.transactions as TransactionColumns;
   const micro = new MicroOperationBuffer();
   const status = columns.status.slice();
-  for (const [row, constraints] of constraintsByRow.entries()) {
+  for (const [row, transaction] of groupBy(steps, (step) => step.row)) {
     const start = micro.count;
-    const length = from[row + 1] - from[row];
-    for (let position = 0; position <= length; position++) {
-      const following = constraints.filter(([at]) => at === position);
-      const m = from[row] + position - 1;
-      if (position > 0) micro.push(f[m], key[m], value[m]);
-      if (position > 0 && f[m] === WRITE) {
-        const exact =
-          following.find(([, relation, name]) => relation === 'is' && name === keys[key[m]])?.[3] ?? value[m];
-        for (const write of writesFor(keys[key[m]], exact)) micro.push(WRITE, ...write);
-      }
-      for (const read of following.map((constraint) => readFor(constraint, row))) {
-        if (read === undefined) return undefined;
-        micro.push(READ, ...read);
-      }
-      if (micro.count > f.length + MAX_MICRO_OPS) return undefined;
+    const constraints = transaction.filter((step) => !isAccess(step));
+    for (const step of transaction) {
+      const access = isAccess(step) ? ([step.key, step.value] as const) : readFor(step, transaction);
+      if (access === undefined || micro.count > steps.length + MAX_MICRO_OPS) return undefined;
+      micro.push(step.f === 'w' ? WRITE : READ, ...access);
+      if (step.f !== 'w') continue;
+      const exact = constraints.find((constraint) => givesValueOf(constraint, step)) ?? step;
+      for (const write of writesFor(step.key, exact.value)) micro.push(WRITE, ...write);
     }
     micro.assign(row, start);
 
-    // A `cas` that failed outside a transaction has still seen the key, like a successful read.
-    if (status[row] === FAIL && length === 0 && constraints.length > 0) status[row] = OK;
+    // A `cas` that failed outside a transaction has still seen the key, and so has an increment whose sum is guessed.
+    if (from[row] === from[row + 1] && (status[row] === FAIL || transaction.some(isAccess))) status[row] = OK;
   }
   const transactions = micro.toColumns(columns.count, undefined);
   return { columns: { ...columns, keys, status, transactions }, types: keys.map(() => types[0]) };
 }
 
 /** Prefers the transaction's own last value of the key, then that at its start, and then that at its end. */
-function toLikelyReads(columns: HistoryColumns, { from, f, key, value }: TransactionColumns): Translation {
-  const { status, call, ret, keys } = columns;
-  const indexOfKey = new Map(keys.map((name, k) => [name, k]));
+function toLikelyReads({ status, call, ret, keys }: HistoryColumns, steps: readonly Step[]): Translation {
   const returnsByKey = new Map<number, number[]>();
   const valuesByKey = new Map<number, number[]>();
-  const committed = [...status.keys()].filter((row) => status[row] === OK).sort((a, b) => ret[a] - ret[b]);
-  for (const row of committed)
-    for (let m = from[row]; m < from[row + 1]; m++) {
-      if (f[m] !== WRITE) continue;
-      addToGroup(returnsByKey, key[m], ret[row]);
-      addToGroup(valuesByKey, key[m], value[m]);
-    }
+  const committed = steps.filter(({ f, row }) => f === 'w' && status[row] === OK);
+  for (const { row, key, value } of committed.sort((a, b) => ret[a.row] - ret[b.row])) {
+    addToGroup(returnsByKey, key, ret[row]);
+    addToGroup(valuesByKey, key, value);
+  }
 
-  function readFor([position, relation, name, excluded]: Constraint, row: number): Access | undefined {
-    if (relation === 'is') return undefined;
-    const k = indexOfKey.get(name) as number;
+  function readFor({ row, position, f, key, value: excluded }: Step, transaction: readonly Step[]): Access | undefined {
+    if (f === 'is') return undefined;
     const valueAt = (rank: number): number =>
-      valuesByKey.get(k)?.[lowerBound(returnsByKey.get(k) ?? [], rank) - 1] ?? NO_VALUE;
-    const own = key.subarray(from[row], from[row] + position).lastIndexOf(k);
-    const candidates = [...(own < 0 ? [] : [value[from[row] + own]]), valueAt(call[row]), valueAt(ret[row])];
+      valuesByKey.get(key)?.[lowerBound(returnsByKey.get(key) ?? [], rank) - 1] ?? NO_VALUE;
+    const own = transaction.findLast((step) => isAccess(step) && step.key === key && step.position <= position);
+    const candidates = [...(own === undefined ? [] : [own.value]), valueAt(call[row]), valueAt(ret[row])];
     const found = candidates.find((code) => code !== excluded);
-    return found === undefined ? undefined : [k, found];
+    return found === undefined ? undefined : [key, found];
   }
   return { keys, readFor, writesFor: () => [] };
 }
 
-function toPrivateKeys(columns: HistoryColumns, constraints: readonly Constraint[]): Translation {
+function toPrivateKeys(columns: HistoryColumns, steps: readonly Step[]): Translation {
   /** Stands for an excluded value in the private key of `is`. No value has this code. */
   const NOTHING = -1;
-  const excludedBy = ([, relation, , value]: Constraint): number => (relation === 'is' ? NOTHING : value);
+  const excludedBy = ({ f, value }: Step): number => (f === 'is' ? NOTHING : value);
   /** A private key's value, given the real key's. Both start with no value. */
   function project(value: number, excluded: number): number {
     if (excluded === NOTHING) return value;
@@ -162,40 +182,37 @@ function toPrivateKeys(columns: HistoryColumns, constraints: readonly Constraint
   }
 
   const keys = [...columns.keys];
-  // By the real key's name, and then by the excluded value.
-  const indexes = new Map<string, Map<number, number>>();
-  function indexOf(constraint: Constraint): number {
-    const [, , name] = constraint;
-    const ofKey = indexes.get(name) ?? new Map<number, number>();
-    const index = ofKey.get(excludedBy(constraint)) ?? keys.push(name) - 1;
-    indexes.set(name, ofKey.set(excludedBy(constraint), index));
+  // By the real key, and then by the excluded value.
+  const indexes = new Map<number, Map<number, number>>();
+  function indexOf(constraint: Step): number {
+    const ofKey = indexes.get(constraint.key) ?? new Map<number, number>();
+    const index = ofKey.get(excludedBy(constraint)) ?? keys.push(keys[constraint.key]) - 1;
+    indexes.set(constraint.key, ofKey.set(excludedBy(constraint), index));
     return index;
   }
-  for (const constraint of constraints) indexOf(constraint);
+  for (const step of steps) if (!isAccess(step)) indexOf(step);
 
   return {
     keys,
-    readFor: (constraint) => [
-      indexOf(constraint),
-      constraint[1] === 'is' ? constraint[3] : project(NOTHING, constraint[3]),
-    ],
-    writesFor: (name, value) =>
-      Array.from(indexes.get(name) ?? [], ([excluded, index]) => [index, project(value, excluded)]),
+    readFor: (step) => [indexOf(step), step.f === 'is' ? step.value : project(NOTHING, step.value)],
+    writesFor: (key, value) =>
+      Array.from(indexes.get(key) ?? [], ([excluded, index]) => [index, project(value, excluded)]),
   };
 }
 
-function explain({ id, expected, dictionary, keys, transactions }: HistoryColumns, witness: readonly number[]): string {
-  function describe(row: number, [position, relation, key, code]: Constraint): string {
-    const value = dictionary.text(code) ?? 'nil';
-    if (relation === 'is-not') return `#${id[row]} found that ${key} was not ${value}`;
-    const m = (transactions?.from[row] ?? 0) + position - 1;
-    const isWrite = position > 0 && transactions?.f[m] === WRITE && keys[transactions.key[m]] === key;
-    return isWrite ? `#${id[row]} wrote ${value} to ${key}` : `#${id[row]} read ${value} from ${key}`;
+function explain(columns: HistoryColumns, steps: readonly Step[], witness: readonly number[]): string {
+  const { id, keys } = columns;
+  const rows = new Set(witness);
+  const involved = steps.filter(({ row }) => rows.has(row));
+  function describe(constraint: Step): string {
+    const { row, f, key } = constraint;
+    const value = formatColumnValue(columns, key, constraint.value) ?? 'nil';
+    if (f === 'is-not') return `#${id[row]} found that ${keys[key]} was not ${value}`;
+    const isWrite = involved.some((step) => step.f === 'w' && givesValueOf(constraint, step));
+    return isWrite ? `#${id[row]} wrote ${value} to ${keys[key]}` : `#${id[row]} read ${value} from ${keys[key]}`;
   }
 
-  const facts = witness.flatMap((row) =>
-    decodeConstraints(dictionary, expected[row]).map((each) => describe(row, each)),
-  );
+  const facts = involved.filter((step) => !isAccess(step)).map(describe);
   const cited = [...new Set(facts)].slice(0, MAX_CITED_CONSTRAINTS);
   const ids = witness.map((row) => `#${id[row]}`).join(', ');
   return [`no-order: no permitted order explains the results of ${ids}`, ...cited].join('; ');

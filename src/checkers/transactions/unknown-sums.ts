@@ -1,11 +1,10 @@
 import { groupBy, listSubsetSums } from '../../core/arrays.ts';
-import { FAIL, type HistoryColumns, OK, READ, UNKNOWN, WRITE } from '../../history/columns.ts';
-import { type Constraint, decodeConstraints, encodeConstraints } from '../../history/constraints.ts';
+import { formatColumnValue, type HistoryColumns, UNKNOWN } from '../../history/columns.ts';
+import type { Step } from '../../history/constraints.ts';
 import { encodeValue } from '../../history/operations-to-columns.ts';
-import { MicroOperationBuffer } from '../../history/storage/micro-operations.ts';
 import { NO_VALUE, ValueDictionary } from '../../history/value-dictionary.ts';
 import { swapInitialValue } from '../initial-values.ts';
-import type { CheckProgress, ConsistencyModel, SearchLimit, Verdict } from '../model.ts';
+import type { CheckerOptions, CheckProgress, SearchLimit, Verdict } from '../model.ts';
 import { sortedUniqueRows } from '../shared/rows.ts';
 import { undecidedAt } from '../shared/search-limits.ts';
 
@@ -26,186 +25,119 @@ const GUESS_LIMIT: SearchLimit = {
 
 const ASSUMPTION = 'this assumes one possible outcome of the unknown increments, and no other is valid either';
 
-interface Increment {
-  readonly row: number;
-  readonly key: string;
-  readonly amount: number;
-}
-
-/** The base of each increment that is no longer open, by its row. Undefined if it had no effect. */
-type Guesses = ReadonlyMap<number, number | undefined>;
-
-/** A transaction's read, write or constraint. */
-type Step = readonly [f: 'r' | 'w' | Constraint[1], key: string, value: number];
-
 /** A key with open increments, which are in call order. */
 interface Counter {
-  readonly open: readonly Increment[];
+  readonly open: readonly Step[];
   readonly totals: readonly number[] | undefined;
-  readonly written: Set<number>;
-  /** The counts of the reads that are left out. */
-  readonly unexplained: Set<number>;
-  /** True if a failed comparison is left out, which any sum may explain. */
-  isCompared: boolean;
+  readonly written: ReadonlySet<number>;
+  /** The reads that may have seen a sum, and the failed comparisons, which any sum may explain. */
+  readonly leftOut: readonly Step[];
+  /** The counts of those reads. */
+  readonly read: ReadonlySet<number>;
 }
 
-/** Makes a checker of transactions respect their `add` constraints, which `check` never sees. */
-export function withUnknownSums(check: ConsistencyModel['check']): ConsistencyModel['check'] {
-  return function* (recorded, options) {
-    const { columns } = recorded;
-    const increments = listIncrements(columns);
-    if (increments.length === 0) return yield* check(recorded, options);
+/** Checks the steps of a history. `check` never sees an `add`. */
+export function* checkWithUnknownSums(
+  columns: HistoryColumns,
+  recorded: readonly Step[],
+  options: CheckerOptions,
+  check: (steps: readonly Step[], options: CheckerOptions) => Generator<CheckProgress, Verdict>,
+): Generator<CheckProgress, Verdict> {
+  let firstInvalid: { readonly steps: readonly Step[]; readonly guessed: readonly number[] } | undefined;
+  let guessesLeft = Math.min(MAX_GUESSES, options.steps / (columns.count + recorded.length));
 
-    const unknown = increments.filter(
-      ({ row }) => columns.status[row] === UNKNOWN && countAccesses(columns, row) === 0,
-    );
-    const steps = listSteps(columns);
-    let firstInvalid: Guesses | undefined;
-    let guessesLeft = Math.min(MAX_GUESSES, options.steps / (columns.count + steps.flat().length));
+  /** `guessed` has the rows of the increments that are no longer open. */
+  function* search(steps: readonly Step[], guessed: readonly number[]): Generator<CheckProgress, Verdict> {
+    const counters = listCounters(columns, steps);
+    const leftOut = new Set(counters.flatMap((counter) => counter.leftOut));
+    // An `is` gives the exact value of the step before it.
+    const kept = steps.filter((step, i) => step.f !== 'add' && !leftOut.has(step.f === 'is' ? steps[i - 1] : step));
+    const verdict = yield* check(kept, guessed.length === 0 ? options : { ...options, verdictOnly: true });
+    if (verdict.valid === false && guessed.length > 0) firstInvalid ??= { steps: kept, guessed };
 
-    function* search(guesses: Guesses): Generator<CheckProgress, Verdict> {
-      const [guessed, counter] = applyGuesses(columns, steps, unknown, guesses);
-      const wanted = guesses.size === 0 ? options : { ...options, verdictOnly: true };
-      const verdict = yield* check({ ...recorded, columns: guessed }, wanted);
-      if (verdict.valid === false) firstInvalid ??= guesses;
-      if (verdict.valid !== true || counter === undefined) return verdict;
-      if (counter.totals === undefined) return undecidedAt(GUESS_LIMIT);
-      if (![...counter.written, ...counter.unexplained].every(Number.isSafeInteger))
-        return describeInexactSum(columns, counter.open[0]);
+    const counter = counters.find((each) => each.leftOut.length > 0);
+    if (verdict.valid !== true || counter === undefined) return verdict;
+    if (counter.totals === undefined) return undecidedAt(GUESS_LIMIT);
+    const [add] = counter.open;
+    if (![...counter.written, ...counter.read].every(Number.isSafeInteger)) return describeInexactSum(columns, add);
 
-      const [{ row }] = counter.open;
-      for (const base of listBases(counter)) {
-        if (--guessesLeft < 0) return undecidedAt(GUESS_LIMIT);
-        const result = yield* search(new Map(guesses).set(row, base));
-        if (result.valid !== false) return result;
-      }
-      return { valid: false };
+    for (const base of listBases(columns, counter)) {
+      if (--guessesLeft < 0) return undecidedAt(GUESS_LIMIT);
+      const withGuess = steps.toSpliced(steps.indexOf(add), 1, ...guess(columns, add, base));
+      const result = yield* search(withGuess, [...guessed, add.row]);
+      if (result.valid !== false) return result;
     }
+    return { valid: false };
+  }
 
-    const verdict = yield* search(new Map());
-    const inexact = increments.find((increment) => !unknown.includes(increment));
-    if (verdict.valid === true && inexact !== undefined) return describeInexactSum(columns, inexact);
-    if (verdict.valid !== false || firstInvalid === undefined || firstInvalid.size === 0) return verdict;
+  const verdict = yield* search(recorded, []);
+  const inexact = recorded.find((step) => step.f === 'add' && !isOpen(columns, step));
+  if (verdict.valid === true && inexact !== undefined) return describeInexactSum(columns, inexact);
+  if (verdict.valid !== false || firstInvalid === undefined) return verdict;
 
-    const [likeliest] = applyGuesses(columns, steps, unknown, firstInvalid);
-    const { reason, witness = [], figures = [] } = yield* check({ ...recorded, columns: likeliest }, options);
-    const cited = sortedUniqueRows([...witness, ...firstInvalid.keys()]);
-    return { valid: false, witness: cited, reason: `${reason}; ${ASSUMPTION}`, figures };
-  };
+  const { reason, witness = [], figures = [] } = yield* check(firstInvalid.steps, options);
+  const cited = sortedUniqueRows([...witness, ...firstInvalid.guessed]);
+  return { valid: false, witness: cited, reason: `${reason}; ${ASSUMPTION}`, figures };
 }
 
-function describeInexactSum({ id }: HistoryColumns, { row }: Increment): Verdict {
+function describeInexactSum({ id }: HistoryColumns, { row }: Step): Verdict {
   return { valid: 'undecided', reason: `the sum of #${id[row]} is not exact: only integers below 2^53 are supported` };
 }
 
-function countAccesses({ transactions }: HistoryColumns, row: number): number {
-  return transactions === undefined ? 0 : transactions.from[row + 1] - transactions.from[row];
+/** Any other `add` has a sum that is not exact. */
+function isOpen({ status, transactions }: HistoryColumns, { f, row }: Step): boolean {
+  return f === 'add' && status[row] === UNKNOWN && transactions?.from[row] === transactions?.from[row + 1];
 }
 
-function listIncrements({ dictionary, expected, status }: HistoryColumns): readonly Increment[] {
-  return Array.from(expected).flatMap((code, row) =>
-    decodeConstraints(dictionary, code)
-      .filter(([, f]) => f === 'add' && status[row] !== FAIL)
-      .map(([, , key, amount]) => ({ row, key, amount: Number(dictionary.text(amount)) })),
-  );
+function countOf(columns: HistoryColumns, { key, value }: Pick<Step, 'key' | 'value'>): number {
+  const text = formatColumnValue(columns, key, value);
+  return text === 'nil' ? 0 : Number(text);
 }
 
-/** For each row, its reads and writes, with its constraints other than `add` in their places. */
-function listSteps({ expected, dictionary, keys, transactions }: HistoryColumns): readonly (readonly Step[])[] {
-  if (transactions === undefined) return [];
-  const { from, f, key, value } = transactions;
-  return Array.from(expected, (code, row) => {
-    const steps: Step[][] = [[]];
-    for (let m = from[row]; m < from[row + 1]; m++) steps.push([[f[m] === READ ? 'r' : 'w', keys[key[m]], value[m]]]);
-    for (const [position, ...step] of decodeConstraints(dictionary, code)) steps[position].push(step);
-    return steps.flat().filter(([kind]) => kind !== 'add');
-  });
-}
-
-/** Also returns a counter of which something was left out, if there is one. */
-function applyGuesses(
-  columns: HistoryColumns,
-  recordedSteps: readonly (readonly Step[])[],
-  increments: readonly Increment[],
-  guesses: Guesses,
-): readonly [HistoryColumns, Counter | undefined] {
-  const { dictionary, call, ret, initial } = columns;
-  const status = columns.status.slice();
-  const stepsByRow = recordedSteps.slice();
-  for (const { row, key, amount } of increments) {
-    const base = guesses.get(row);
-    if (base === undefined) continue;
-    const encode = (count: number): number => swapInitialValue(columns, key, encodeValue(dictionary, count || null));
-    const zero: readonly Step[] = base + amount === 0 ? [['is', key, ValueDictionary.ofInt(0)]] : [];
-    stepsByRow[row] = [['r', key, encode(base)], ['w', key, encode(base + amount)], ...zero];
-    status[row] = OK;
-  }
-
-  function countOf(key: string, code: number): number {
-    const text = dictionary.text(code === NO_VALUE ? (initial?.get(key) ?? code) : code);
-    return text === 'nil' ? 0 : Number(text);
-  }
-  const counters = new Map<string, Counter>();
-  const openIncrements = increments.filter(({ row }) => !guesses.has(row));
-  for (const [key, open] of groupBy(openIncrements, ({ key }) => key)) {
-    const written = new Set([countOf(key, NO_VALUE)]);
-    counters.set(key, { open, totals: listTotals(open), written, unexplained: new Set(), isCompared: false });
-  }
-  for (const [f, key, value] of stepsByRow.flat())
-    if (f === 'w' && counters.has(key) && Number.isFinite(countOf(key, value)))
-      counters.get(key)?.written.add(countOf(key, value));
-
-  /** Notes in the counter what it leaves out. */
-  function leaveOut(row: number, [f, key, value]: Step): boolean {
-    const counter = counters.get(key);
-    if (counter === undefined || ret[row] < call[counter.open[0].row]) return false;
-    if (f === 'is-not') return (counter.isCompared = true);
-
-    const count = countOf(key, value);
-    if (f !== 'r' || status[row] !== OK || !Number.isFinite(count)) return false;
-    const mayBeSum = counter.totals?.some((total) => counter.written.has(count - total)) ?? true;
-    if (!mayBeSum && Number.isSafeInteger(count)) return false;
-    counter.unexplained.add(count);
-    return true;
-  }
-
-  const micro = new MicroOperationBuffer();
-  const indexOfKey = new Map(columns.keys.map((name, k) => [name, k]));
-  const expected = Int32Array.from(stepsByRow, (steps, row) => {
-    const start = micro.count;
-    const constraints: Constraint[] = [];
-    let isLeftOut = false;
-    for (const step of steps) {
-      const [f, key, value] = step;
-      // An `is` gives the exact value of the step before it.
-      if (f !== 'is') isLeftOut = leaveOut(row, step);
-      if (isLeftOut) continue;
-      if (f === 'r' || f === 'w') micro.push(f === 'r' ? READ : WRITE, indexOfKey.get(key) as number, value);
-      else constraints.push([micro.count - start, f, key, value]);
-    }
-    micro.assign(row, start);
-    return encodeConstraints(dictionary, constraints);
-  });
-  const doubtful = [...counters.values()].find(({ unexplained, isCompared }) => unexplained.size > 0 || isCompared);
-  return [{ ...columns, status, expected, transactions: micro.toColumns(columns.count, undefined) }, doubtful];
-}
-
-function listTotals(increments: readonly Increment[]): readonly number[] | undefined {
-  const amounts = increments.map(({ amount }) => amount);
+function listTotals(columns: HistoryColumns, increments: readonly Step[]): readonly number[] | undefined {
+  const amounts = increments.map((add) => countOf(columns, add));
   return listSubsetSums(0, amounts, MAX_TOTALS);
 }
 
+function listCounters(columns: HistoryColumns, steps: readonly Step[]): readonly Counter[] {
+  return [...groupBy(steps, ({ key }) => key)].flatMap(([key, ofKey]): readonly Counter[] => {
+    const open = ofKey.filter((step) => isOpen(columns, step));
+    if (open.length === 0) return [];
+    const totals = listTotals(columns, open);
+    const writes = [{ key, value: NO_VALUE }, ...ofKey.filter(({ f }) => f === 'w')];
+    const written = new Set(writes.map((write) => countOf(columns, write)).filter(Number.isFinite));
+
+    function mayBeSum(count: number): boolean {
+      if (!Number.isSafeInteger(count)) return Number.isFinite(count);
+      return totals?.some((total) => written.has(count - total)) ?? true;
+    }
+    const later = ofKey.filter(({ row }) => columns.ret[row] >= columns.call[open[0].row]);
+    const leftOut = later.filter((step) => step.f === 'is-not' || (step.f === 'r' && mayBeSum(countOf(columns, step))));
+    const read = new Set(leftOut.filter(({ f }) => f === 'r').map((step) => countOf(columns, step)));
+    return [{ open, totals, written, leftOut, read }];
+  });
+}
+
 /**
- * The guesses for a counter's first open increment, the likeliest first. The other open increments may lead from a
- * written count to its base, and from its sum to a count that was read.
+ * The guesses for a counter's first open increment, the likeliest first. Undefined stands for no effect. The other open
+ * increments may lead from a written count to its base, and from its sum to a count that was read.
  */
-function listBases({ open, written, unexplained, isCompared }: Counter): ReadonlySet<number | undefined> {
-  const [{ amount }, ...others] = open;
-  const gaps = [0, ...(listTotals(others) ?? [])];
+function listBases(columns: HistoryColumns, { open, written, leftOut, read }: Counter): Set<number | undefined> {
+  const amount = countOf(columns, open[0]);
+  const gaps = [0, ...(listTotals(columns, open.slice(1)) ?? [])];
   const reachable = new Set(gaps.flatMap((gap) => Array.from(written, (count) => count + gap)));
-  const useful = [...reachable].filter(
-    (base) => isCompared || gaps.some((gap) => unexplained.has(base + amount + gap)),
-  );
-  const needed = [...unexplained].filter((count) => !written.has(count)).map((count) => count - amount);
+  const isCompared = leftOut.some(({ f }) => f === 'is-not');
+  const useful = [...reachable].filter((base) => isCompared || gaps.some((gap) => read.has(base + amount + gap)));
+  const needed = [...read].filter((count) => !written.has(count)).map((count) => count - amount);
   return new Set([...needed.filter((base) => reachable.has(base)), undefined, ...useful]);
+}
+
+/** The steps of an increment that found `base`. */
+function guess(columns: HistoryColumns, add: Step, base: number | undefined): readonly Step[] {
+  if (base === undefined) return [];
+  const sum = base + countOf(columns, add);
+  const step = (f: Step['f'], code: number): Step => ({ ...add, f, value: swapInitialValue(columns, add.key, code) });
+  const encode = (count: number): number => encodeValue(columns.dictionary, count || null);
+  const accesses = [step('r', encode(base)), step('w', encode(sum))];
+  return sum === 0 ? [...accesses, step('is', ValueDictionary.ofInt(0))] : accesses;
 }
