@@ -151,7 +151,7 @@ function extractRows(
   { columns, types }: TypedHistory,
   rows: readonly number[],
 ): { readonly part: TypedHistory; readonly keys: readonly number[] } {
-  const selected = selectRows(columns, Int32Array.from(rows));
+  const selected = selectRows(columns, rows);
   const { transactions } = selected;
   const keys = [...new Set(transactions?.key ?? selected.key)];
   const indexOf = new Map(keys.map((key, index) => [key, index]));

@@ -4,7 +4,7 @@ import { setFullModel } from '../../src/checkers/elements/jepsen-set-full.ts';
 import { noLostWrite } from '../../src/checkers/elements/no-lost-write.ts';
 import { uniqueIds } from '../../src/checkers/elements/unique-ids.ts';
 import type { ConsistencyModel } from '../../src/checkers/model.ts';
-import { selectRows } from '../../src/checkers/shared/rows.ts';
+import { selectRows } from '../../src/history/columns.ts';
 import {
   buildColumns,
   checkModel,

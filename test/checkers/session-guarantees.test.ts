@@ -4,8 +4,8 @@ import { monotonicReads } from '../../src/checkers/sessions/monotonic-reads.ts';
 import { monotonicWrites } from '../../src/checkers/sessions/monotonic-writes.ts';
 import { readYourWrites } from '../../src/checkers/sessions/read-your-writes.ts';
 import { writesFollowReads } from '../../src/checkers/sessions/writes-follow-reads.ts';
-import { selectRows } from '../../src/checkers/shared/rows.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
+import { selectRows } from '../../src/history/columns.ts';
 import {
   buildColumns,
   checkModel,

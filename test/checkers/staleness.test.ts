@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import type { ConsistencyModel } from '../../src/checkers/model.ts';
-import { selectRows } from '../../src/checkers/shared/rows.ts';
 import { findZoneConflict } from '../../src/checkers/staleness/conflicting-value-intervals.ts';
 import {
   buildValueClusters,
@@ -17,6 +16,7 @@ import { isTwoAtomic } from '../../src/checkers/staleness/two-atomic.ts';
 import { computeClusterZones } from '../../src/checkers/staleness/value-intervals.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import type { HistoryColumns } from '../../src/history/columns.ts';
+import { selectRows } from '../../src/history/columns.ts';
 import {
   buildColumns,
   checkModel,

@@ -1,10 +1,10 @@
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import { joinWithAnd } from '../../core/text.ts';
-import { type HistoryColumns, OK } from '../../history/columns.ts';
+import { type HistoryColumns, OK, selectRows } from '../../history/columns.ts';
 import type { CheckProgress, ConsistencyModel, Finding, SearchLimit, TypedHistory, Verdict } from '../model.ts';
 import { explainUnsourcedRead } from '../shared/explanation.ts';
 import { enumerateReadsFrom, isWrite, THIN_AIR, withEmptyStringAsNil } from '../shared/reads-from.ts';
-import { selectRows, sortedUniqueRows } from '../shared/rows.ts';
+import { sortedUniqueRows } from '../shared/rows.ts';
 import { STEP_LIMIT, type StepBudget, undecidedAt } from '../shared/search-limits.ts';
 import { keysWithStringAppends, STRING_APPENDS_UNDECIDED } from '../shared/string-appends.ts';
 import { buildSessionIndex, codeRead, formatReadValue, isSuccessfulRead, type SessionIndex } from './session-index.ts';

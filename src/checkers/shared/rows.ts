@@ -29,32 +29,6 @@ export function groupRowsByKey({ key, keys }: HistoryColumns): RowGroups {
   return groupRows(key, keys.length);
 }
 
-/**
- * The subhistory of the given rows, which must be ascending. Its row j is row `rows[j]` of the
- * original.
- */
-export function selectRows(columns: HistoryColumns, rows: ArrayLike<number>): HistoryColumns {
-  const ints = (column: Int32Array): Int32Array => Int32Array.from(rows, (i) => column[i]);
-  const { callUs, returnUs, transactions: _, ...rest } = columns;
-  return {
-    ...rest,
-    count: rows.length,
-    id: ints(columns.id),
-    line: ints(columns.line),
-    process: ints(columns.process),
-    ...(columns.node && { node: ints(columns.node) }),
-    effect: Uint8Array.from(rows, (i) => columns.effect[i]),
-    status: Uint8Array.from(rows, (i) => columns.status[i]),
-    key: ints(columns.key),
-    value: ints(columns.value),
-    expected: ints(columns.expected),
-    call: ints(columns.call),
-    ret: ints(columns.ret),
-    ...(callUs === undefined ? {} : { callUs: Float64Array.from(rows, (i) => callUs[i]) }),
-    ...(returnUs === undefined ? {} : { returnUs: Float64Array.from(rows, (i) => returnUs[i]) }),
-  };
-}
-
 /** Sorts and deduplicates rows, dropping negative sentinels. */
 export function sortedUniqueRows(rows: Iterable<number>): number[] {
   return [...new Set(rows)].filter((row) => row >= 0).sort((a, b) => a - b);

@@ -1,10 +1,9 @@
 import { runToCompletion } from '../../core/run-to-completion.ts';
-import type { HistoryColumns } from '../../history/columns.ts';
+import { type HistoryColumns, selectRows } from '../../history/columns.ts';
 import type { Finding } from '../model.ts';
 import { minimizeRows } from '../objects/shrink.ts';
 import { registerShrinkRules } from '../registers/shrink.ts';
 import type { Explanation } from '../shared/explanation.ts';
-import { selectRows } from '../shared/rows.ts';
 import { type IndexedHistory, indexHistory, isOkRead, relevantRowsOfKey } from './group-reads-by-write.ts';
 
 /** The budget for shrinking one witness. Each attempt costs its number of rows. */
