@@ -43,6 +43,7 @@ export const convergence: ConsistencyModel = {
     const columns = withEmptyStringAsNil(recorded, types);
     yield { done: 0, of: columns.count };
     const hasAppends = keysWithStringAppends(columns, types);
+    const statesByNode = columns.node && finalKeyStates({ ...columns, process: columns.node });
     const findings: KeyFinding[] = [];
     for (const finalState of finalKeyStates(columns)) {
       const { key, operations } = finalState;
@@ -58,7 +59,7 @@ export const convergence: ConsistencyModel = {
       if (finalState.reads.length === 0)
         return { valid: true, reason: 'there is nothing to compare: no read began after all writes had ended' };
       const finding = compareReads(finalState);
-      const reads = finalState.readsByNode;
+      const reads = statesByNode?.[finalState.key].reads ?? [];
       if (finding.valid !== true || reads.length < 2 || compareReads({ ...finalState, reads }).valid !== false)
         return finding;
       const ids = reads.map((row) => `#${columns.id[row]}`).join(', ');

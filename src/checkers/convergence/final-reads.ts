@@ -13,8 +13,6 @@ export interface FinalKeyState {
    * returned.
    */
   readonly reads: readonly number[];
-  /** Likewise for each node, if the history names them. */
-  readonly readsByNode: readonly number[];
 }
 
 export function finalKeyStates(columns: HistoryColumns): readonly FinalKeyState[] {
@@ -23,7 +21,7 @@ export function finalKeyStates(columns: HistoryColumns): readonly FinalKeyState[
 }
 
 function finalKeyState(columns: HistoryColumns, key: number, rows: Int32Array): FinalKeyState {
-  const { effect, status, call, ret, process, node } = columns;
+  const { effect, status, call, ret, process } = columns;
   const acknowledged: number[] = [];
   const unknown: number[] = [];
   let lastUpdateReturn = 0;
@@ -35,13 +33,8 @@ function finalKeyState(columns: HistoryColumns, key: number, rows: Int32Array): 
       lastUpdateReturn = Math.max(lastUpdateReturn, ret[row]);
     }
   }
-
-  const lastReadsBy = (owner: Int32Array): readonly number[] => {
-    const last = new Map<number, number>();
-    for (const row of rows)
-      if (effect[row] === READ && status[row] === OK && call[row] > lastUpdateReturn) last.set(owner[row], row);
-    return [...last.values()].sort((a, b) => a - b);
-  };
-  const readsByNode = node === undefined ? [] : lastReadsBy(node);
-  return { key, operations: rows.length, acknowledged, unknown, reads: lastReadsBy(process), readsByNode };
+  const last = new Map<number, number>();
+  for (const row of rows)
+    if (effect[row] === READ && status[row] === OK && call[row] > lastUpdateReturn) last.set(process[row], row);
+  return { key, operations: rows.length, acknowledged, unknown, reads: [...last.values()].sort((a, b) => a - b) };
 }
