@@ -14,7 +14,7 @@ export type Constraint<Value = number> = readonly [
   value: Value,
 ];
 
-/** A transaction's read, write or constraint. Its key is an index. A constraint has the `position` of the read or write before it. */
+/** A read, write or constraint, with its key's index. A constraint has the `position` of the read or write before it. */
 export interface Step {
   readonly row: number;
   readonly position: number;

@@ -84,10 +84,12 @@ it.each([
   expect(checkRows(rows.map(({ history, ...row }) => row)).valid).toBe(valid);
 });
 
-it.each(['commit', 'rollback'])('refuses such rows if the client left the transaction after an unsent %s', (verb) => {
+it.each(['commit', 'rollback'])('is undecided if the client left the transaction after an unsent %s', (verb) => {
   const rows = rowsOf(`use mysql a b; set x 0; begin; set x 1; ${verb} @b; begin; rollback; read x`);
   expect(checkRows(rows).valid).toBe(true);
-  expect(() => checkRows(rows.map(({ history, ...row }) => row))).toThrow(/never sent.*run the script again/s);
+  expect(checkRows(rows.map(({ history, ...row }) => row)).models).toMatchObject([
+    { valid: 'unknown', reason: expect.stringMatching(/line 5 was never sent.*run the script again/) },
+  ]);
 });
 
 it.each([
