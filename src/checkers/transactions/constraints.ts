@@ -76,12 +76,11 @@ function* checkSteps(
   options: CheckerOptions,
 ): Generator<CheckProgress, Verdict> {
   const { columns } = recorded;
-  const likelyReads = toLikelyReads(columns, steps);
   const checkAccesses = (): Generator<CheckProgress, Verdict> =>
-    check(translate(recorded, steps.filter(isAccess), likelyReads) as TypedHistory, options);
+    check(translate(recorded, steps.filter(isAccess), toPrivateKeys(columns, [])) as TypedHistory, options);
   if (steps.every(isAccess)) return yield* checkAccesses();
 
-  const guessed = translate(recorded, steps, likelyReads);
+  const guessed = translate(recorded, steps, toLikelyReads(columns, steps));
   const attempt = guessed && (yield* check(guessed, { ...options, verdictOnly: true }));
   if (attempt?.valid === true) return attempt;
 

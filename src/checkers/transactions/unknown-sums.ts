@@ -100,9 +100,12 @@ function listTotals(columns: HistoryColumns, increments: readonly Step[]): reado
 }
 
 function listCounters(columns: HistoryColumns, steps: readonly Step[]): readonly Counter[] {
-  return [...groupBy(steps, ({ key }) => key)].flatMap(([key, ofKey]): readonly Counter[] => {
-    const open = ofKey.filter((step) => isOpen(columns, step));
-    if (open.length === 0) return [];
+  const increments = steps.filter((step) => isOpen(columns, step));
+  if (increments.length === 0) return [];
+
+  const stepsByKey = groupBy(steps, ({ key }) => key);
+  return [...groupBy(increments, ({ key }) => key)].map(([key, open]) => {
+    const ofKey = stepsByKey.get(key) ?? [];
     const totals = listTotals(columns, open);
     const writes = [{ key, value: NO_VALUE }, ...ofKey.filter(({ f }) => f === 'w')];
     const written = new Set(writes.map((write) => countOf(columns, write)).filter(Number.isFinite));
@@ -114,7 +117,7 @@ function listCounters(columns: HistoryColumns, steps: readonly Step[]): readonly
     const later = ofKey.filter(({ row }) => columns.ret[row] >= columns.call[open[0].row]);
     const leftOut = later.filter((step) => step.f === 'is-not' || (step.f === 'r' && mayBeSum(countOf(columns, step))));
     const read = new Set(leftOut.filter(({ f }) => f === 'r').map((step) => countOf(columns, step)));
-    return [{ open, totals, written, leftOut, read }];
+    return { open, totals, written, leftOut, read };
   });
 }
 
