@@ -92,6 +92,11 @@ it.each(['commit', 'rollback'])('is undecided if the client left the transaction
   ]);
 });
 
+it('still finds a violation that precedes an unsent commit', () => {
+  const rows = rowsOf('use mysql a b; partition b; set x 0; read x@b; begin; set x 1; commit @b; begin; rollback');
+  expect(checkRows(rows.map(({ history, ...row }) => row)).valid).toBe(false);
+});
+
 it.each([
   ['use riak; set x 1; settle; set x 2; read x', "['1', '2']"],
   ['use riak; set x 1; settle; set x 2; read x', '1,2'],
