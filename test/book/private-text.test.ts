@@ -110,6 +110,12 @@ lesson: |
     );
   });
 
+  it('finds the comments after an escaped line end in brackets', () => {
+    const text =
+      '~~~guess\nask: What?\nhint: "A [\\n] one <!-- SECRET --> two <!-- SECRET -->"\n~~~\n~~~cap\nread x\n~~~';
+    expect(strip(text)).toBe(text.replaceAll('SECRET -->', '-->'));
+  });
+
   it('tells a command from a text that quotes it, in a guess as in an exercise', () => {
     const text = `~~~guess
 ask: What?

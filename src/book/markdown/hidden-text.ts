@@ -10,8 +10,10 @@ import { innermostTokens, LessonLexer } from './lexer.ts';
 const MARKS: readonly string[] = ['', 'word', 'pause', 'background', '/background', 'fit'];
 /** Text without a match has no comment and no link definition, and need not be lexed. */
 const MAY_HIDE = /<!--|\]:/;
+/** White space, also as YAML escapes it, so that a string and its source have the same openings. */
+const GAP = String.raw`(?:\s|\\[nt])*`;
 /** A comment other than a mark, or a bracket that may start a link definition. */
-const OPENING = new RegExp(String.raw`<!--(?!-?>|\s*(?:${MARKS.join('|')})\s*-->)|\[(?!\^|\s*\])`, 'g');
+const OPENING = new RegExp(String.raw`<!--(?!-?>|${GAP}(?:${MARKS.join('|')})${GAP}-->)|\[(?!\^|${GAP}\])`, 'g');
 /** U+FDD0 is reserved for internal use, so no text has it. */
 const LABEL = /\ufdd0\d+\ufdd0/g;
 const LABELLED_OPENING = /^(?:<!--|\[)\ufdd0(\d+)/;
