@@ -113,3 +113,19 @@ it('Back from a look ahead returns the bookmark, with its command', async () => 
   await page.reload();
   await command.waitFor();
 });
+
+it('Back to the landing page leaves the bookmark at an unfinished attempt on the way', async () => {
+  const page = await openPage(await exportPage());
+  await page.evaluate('location.hash = "4.3.1"');
+  await page.getByRole('button', { name: 'Hint' }).first().waitFor();
+  await prompt(page).fill('wait 1s');
+  await page.keyboard.press('Enter');
+  const command = page.locator('.log-command', { hasText: 'wait 1s' });
+  await command.waitFor();
+  await page.evaluate('location.hash = "1.3"');
+  await heading(page, 'The same partition in Cassandra').waitFor();
+  await page.goBack();
+  await command.waitFor();
+  await page.goBack();
+  await page.getByRole('link', { name: 'Continue at 4.3' }).waitFor();
+});

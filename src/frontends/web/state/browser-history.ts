@@ -103,7 +103,8 @@ export function syncBrowserHistory(store: WebStore, hasLanding: boolean): void {
 
     if (name === undefined) openView(store, hasLanding);
     else openPlace(store, name, visitedPages);
-    passedBookmark = isRevisit ? store.state.progress.at : undefined;
+    // Only the bookmark stores an unfinished attempt, so it stays there.
+    passedBookmark = isRevisit && !isHalfSolved(store.state) ? store.state.progress.at : undefined;
     shownHash = hashOf(store.state);
     if (shownHash !== location.hash || !isRevisit) writeHistory('replaceState', shownHash);
   });
