@@ -42,8 +42,8 @@ describe.each(systemsWith('begin'))('a transfer on %s', (system) => {
     expect(remedies[0].caveat).toContain(OUTSIDE);
   });
 
-  it('warns of a first attempt at the credit after a short wait', () => {
-    const { remedies } = followAdvice(`${cutOff}; read alice; wait 1s; add bob 30 @a`, 'read bob');
+  it.each(['wait 1s', 'read bob @a'])('warns of a first attempt at the credit after `%s`', (step) => {
+    const { remedies } = followAdvice(`${cutOff}; read alice; ${step}; add bob 30 @a`, 'read bob');
     expect(remedies[0].caveat).toContain(OUTSIDE);
   });
 
