@@ -106,6 +106,7 @@ export function openSessionWith(commands: readonly Command[], options: SessionOp
       nodes,
       seed: options.seed ?? 1,
       net: 'lan',
+      sites: [],
       far: [],
       options: settings,
       leader: system.hasLeader ? 0 : NO_MACHINE,

@@ -5,7 +5,7 @@ import { ReplicatedLog } from '../core/replicated-log.ts';
 import { formatDuration } from '../core/units.ts';
 import { assertDefined } from '../core/unreachable.ts';
 import type { Machine } from '../sim/entities.ts';
-import type { Network, NetworkFaultRule } from '../sim/network/network.ts';
+import { LATENCIES, type LatencyRange, type Network, type NetworkFaultRule } from '../sim/network/network.ts';
 import type { KeyFilter, NodeState } from '../systems/index.ts';
 import type { ClientOverview, ClusterOverview, CutLink, NodeOverview } from '../view/view-model.ts';
 import { listWrites, markLostValues } from './lost-writes.ts';
@@ -114,7 +114,8 @@ export function overviewWithoutNodes(
     ...(partitionCommand === NO_COMMAND
       ? {}
       : { partitionCause: { command: partitionCommand, text: texts.get(partitionCommand) ?? '' } }),
-    roundTripUs: state.world.network.latency.loUs + state.world.network.latency.hiUs,
+    roundTripUs: meanRoundTripUs(state.world.network.latency),
+    sites: sitesOf(state),
     slowLinks: slowLinksOf(state),
     otherFaults: [...networkFaultsOf(state, texts, partitionCommand), ...nodeFaultsOf(state)],
     cutLinks: cutLinksOf(state, sides),
@@ -156,17 +157,27 @@ function cutLinksOf(state: SessionState, sides: ClusterOverview['sides']): reado
   return links;
 }
 
+const meanRoundTripUs = ({ loUs, hiUs }: LatencyRange): number => loUs + hiUs;
+
+function sitesOf(state: SessionState): ClusterOverview['sites'] {
+  const { siteOf } = state.world.network;
+  if (siteOf === undefined) return [];
+  return [...groupBy(state.nodes.keys(), (node) => siteOf.get(node)).values()].map((site) => ({
+    nodes: site.map((node) => state.name(node)),
+    roundTripUs: meanRoundTripUs(LATENCIES.lan),
+  }));
+}
+
 /**
  * Lists each pair of nodes with a custom latency once, in node order. Covers both `delay` faults
  * and distances set by `net=`.
  */
 function slowLinksOf(state: SessionState): ClusterOverview['slowLinks'] {
   const { network } = state.world;
-  const { loUs, hiUs } = network.latency;
   const oneWayUs = (from: MachineId, to: MachineId): number => {
     const delayUs = assertDefined(network.delayUs[network.link(from, to)], 'every link has its row');
     const hasDefaultLatency = delayUs < 0;
-    return hasDefaultLatency ? (loUs + hiUs) / 2 : delayUs;
+    return hasDefaultLatency ? meanRoundTripUs(network.latencyBetween(from, to)) / 2 : delayUs;
   };
 
   const links = new Map<string, ClusterOverview['slowLinks'][number]>();

@@ -39,8 +39,9 @@ export function formatUseCommand(setup: ClusterSetup): string {
   const words = ['use', setup.system.name, ...setup.nodes];
   const options: string[] = [];
   for (const [name, value] of Object.entries(setup.options)) options.push(`${name}=${formatValue(value)}`);
+  const distance = setup.sites.length > 0 ? setup.sites.map((site) => site.join(' ')).join(' | ') : setup.net;
   const net = [
-    ...(setup.net === 'lan' ? [] : [setup.net]),
+    ...(distance === 'lan' ? [] : [distance]),
     ...setup.far.map(
       ({ between: [a, b], roundTripUs }) => `${setup.nodes[a]}-${setup.nodes[b]} ${toMs(roundTripUs)}ms`,
     ),

@@ -226,11 +226,10 @@ export interface ClusterOverview {
   readonly sides: readonly (readonly string[])[];
   /** The number and text of the command that caused the partition. */
   readonly partitionCause?: { readonly command: number; readonly text: string };
-  /**
-   * The normal round-trip time between nodes. `slowLinks` lists the links that a fault makes
-   * slower.
-   */
+  /** The round-trip time between two nodes, unless they share a site or are in `slowLinks`. */
   readonly roundTripUs: number;
+  /** The groups of nodes that are close to each other. Empty if all links are alike. */
+  readonly sites: readonly { readonly nodes: readonly string[]; readonly roundTripUs: number }[];
   readonly slowLinks: readonly { readonly between: readonly [string, string]; readonly roundTripUs: number }[];
   /**
    * The active network and node faults other than `partitionCause`, such as `cut a -> b` or

@@ -68,7 +68,10 @@ export function arrivalTimeUs(
     if (fixedUs >= 0) return network.enforceFifo(linkOf(network, from, to), nowUs + fixedUs);
   } else if (from === to) return nowUs + LOCAL_LATENCY_US;
 
-  return network.arrivalUs(from.networkIndex, to.networkIndex, nowUs, isHeartbeat);
+  const sender = from.isClient ? (clientHost ?? from) : from;
+  const receiver = to.isClient ? (clientHost ?? to) : to;
+  const latency = network.latencyBetween(sender.self, receiver.self);
+  return network.arrivalUs(from.networkIndex, to.networkIndex, latency, nowUs, isHeartbeat);
 }
 
 /** The latency of a message to or from a client, or -1 (as in `Network.delayUs`) if it is random. */

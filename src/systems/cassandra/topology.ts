@@ -9,12 +9,14 @@ type DataCentres = readonly (readonly MachineId[])[];
  * each data centre, clockwise from its owner. `rf` is the total over all data centres.
  */
 export class NetworkTopology extends TokenRing {
+  readonly dataCentres: DataCentres;
   readonly dataCentreCount: number;
   readonly localRf: number;
   private readonly dataCentreByNode: number[] = [];
 
   constructor(dataCentres: DataCentres, localRf: number) {
     super(dataCentres.flat().length, localRf * dataCentres.length);
+    this.dataCentres = dataCentres;
     this.dataCentreCount = dataCentres.length;
     this.localRf = localRf;
     for (const [dc, nodes] of dataCentres.entries()) for (const node of nodes) this.dataCentreByNode[node] = dc;

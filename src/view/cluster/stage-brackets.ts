@@ -154,7 +154,7 @@ function bracketTiers(model: StageModel, nodes: readonly StageNode[], detail: De
   ];
 }
 
-/** Nodes look alike if they have the same side, faulty links and text. A leader always has brackets of its own. */
+/** Nodes look alike if they have the same side, site, faulty links and text. A leader always has brackets of its own. */
 function bracketCells(model: StageModel, nodes: readonly StageNode[], detail: Detail): readonly Cell[] {
   const isMerged = detail.merged === true || nodes.length > MAX_SEPARATE_NODES;
   const faultyPeers = listFaultyPeers(model);
@@ -162,7 +162,8 @@ function bracketCells(model: StageModel, nodes: readonly StageNode[], detail: De
   for (const node of nodes) {
     const text = textAfterName(model, node, detail);
     const mayShare = isMerged && node.leadership === 'none';
-    const signature = mayShare ? `${node.side} ${faultyPeers.get(node.name) ?? ''} ${toPlainText(text)}` : node.name;
+    const site = model.sites.findIndex((each) => each.nodes.includes(node.name));
+    const signature = mayShare ? `${node.side} ${site} ${faultyPeers.get(node.name) ?? ''} ${toPlainText(text)}` : node.name;
     const group = groups.get(signature) ?? { node, names: [], text };
     group.names.push(node.name);
     groups.set(signature, group);

@@ -104,7 +104,7 @@ export interface StageNode {
   readonly note: string;
 }
 
-export interface StageModel extends Pick<ClusterOverview, 'sides' | 'slowLinks' | 'roundTripUs'> {
+export interface StageModel extends Pick<ClusterOverview, 'sides' | 'sites' | 'slowLinks' | 'roundTripUs'> {
   /** The cluster's nodes, in the order in which they were declared. */
   readonly nodes: readonly StageNode[];
   /**
@@ -123,7 +123,7 @@ export interface StageModel extends Pick<ClusterOverview, 'sides' | 'slowLinks' 
 }
 
 export function buildStageModel(overview: ClusterOverview, content: StageContent = {}): StageModel {
-  const { slowLinks, roundTripUs, cutLinks = [], staleValues = [] } = overview;
+  const { sites, slowLinks, roundTripUs, cutLinks = [], staleValues = [] } = overview;
   // Unused auxiliary nodes are left out, unless the question is about them.
   const idle = content.complete ? [] : findIdleNodes(overview).filter((name) => !content.hidden?.has(name));
   const sides = overview.sides.map((side) => side.filter((name) => !idle.includes(name)));
@@ -145,6 +145,7 @@ export function buildStageModel(overview: ClusterOverview, content: StageContent
     majoritySide: isQuestionOpen(content) ? undefined : findMajoritySide(overview),
     cutLinks,
     clients: listStageClients(overview, isQuestionOpen(content)),
+    sites,
     slowLinks,
     roundTripUs,
     faults: overview.otherFaults.filter((fault) => !isDrawn(fault, overview)).map(({ text }) => text),
@@ -352,6 +353,7 @@ export function linkBetween(model: StageModel, a: LinkEnd, b: LinkEnd): LinkStat
   // `cutLinks` also lists a link between sides if it is blocked in only one direction, so a cut takes precedence.
   const canSend = ({ name }: LinkEnd): boolean =>
     cut === undefined ? a.side === b.side : cut.oneWay && cut.from !== name;
-  const { roundTripUs } = model.slowLinks.find(({ between }) => joins(between)) ?? model;
+  const site = model.sites.find(({ nodes }) => joins(nodes));
+  const { roundTripUs } = model.slowLinks.find(({ between }) => joins(between)) ?? site ?? model;
   return { forward: canSend(a), backward: canSend(b), roundTripUs };
 }
