@@ -1,7 +1,7 @@
 // Node's module hooks for src. Vitest's own loader turns every use of an import into a getter call,
 // which slows the simulator by about a quarter.
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { transformSync, version } from 'esbuild';
 
@@ -35,7 +35,13 @@ export function load(url, context, nextLoad) {
     // Other workers may be reading the file, so it must appear whole.
     const temporary = `${cached}.${randomUUID()}`;
     writeFileSync(temporary, transformSync(...input).code);
-    renameSync(temporary, cached);
+    try {
+      renameSync(temporary, cached);
+    } catch (error) {
+      // Windows refuses to replace a file that another worker has just written and opened. Its content is the same.
+      if (!existsSync(cached)) throw error;
+      rmSync(temporary);
+    }
   }
   return { format: 'module', source: readFileSync(cached, 'utf8'), shortCircuit: true };
 }
