@@ -36,13 +36,12 @@ it('calls a listed configuration consistent only with a guarantee or a caveat', 
           expect(isGuaranteed, `${useArgs} is guaranteed, but view=${view} denies it`).toBe(false);
           continue;
         }
+        if (view === 'triangle') expect(isGuaranteed, text).toBe(true);
         claims.push(`${view}: ${useArgs}`);
         // The full view always has its caveat.
         expect(caveat.test(text), text).toBe(!isGuaranteed || view === 'full');
       }
     }
   }
-  expect(claims).toEqual(
-    expect.arrayContaining(['triangle: rdbms', 'triangle: dynamo', 'brief: mongodb', 'full: etcd']),
-  );
+  expect(claims).toEqual(expect.arrayContaining(['triangle: rdbms', 'triangle: etcd', 'brief: mongodb', 'full: etcd']));
 });
