@@ -52,10 +52,9 @@ describe.each(systemsWith('begin'))('a transfer on %s', (system) => {
     expect(remedies[0]).toMatchObject({ command: 'heal; add bob 30 @a', caveat: undefined });
   });
 
-  it.each(['heal; set fee 1; partition you', 'wait 1m'])('gives none for an unrelated key after `%s`', (steps) => {
+  it.each(['heal; set fee 1; partition you', 'wait 1m'])('warns for another key too, even after `%s`', (steps) => {
     const { remedies } = followAdvice(`${cutOff}; add bob 30; ${steps}; set y 2 @a`, 'read y');
-    expect(remedies).not.toEqual([]);
-    expect(JSON.stringify(remedies)).not.toContain(OUTSIDE);
+    expect(remedies[0].caveat).toContain(OUTSIDE);
   });
 
   it('still warns of the credit after a write to another key', () => {
