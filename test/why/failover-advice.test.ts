@@ -296,3 +296,11 @@ it.each([
   expect(answer).toContain(wanted);
   expect(answer).not.toContain(misleading);
 });
+
+it('offers to point a diverged standby at the primary, and warns if that loses a write', () => {
+  const failover = 'promote b; heal; follow a b; set x 2 @b; wait 1m; read x@c';
+  expect(why(`postgresql; set x 1; settle; ${failover}`)).toContain('change it: follow c b; settle; read x@c ·');
+  expect(why(`postgresql; set x 1; settle; partition b; set y 1; settle; ${failover}`)).toContain(
+    'follow c b; settle; read x@c (loses the acknowledged write of command 5)',
+  );
+});

@@ -79,6 +79,16 @@ export function reattachStrays(session: SessionInternals, leader: MachineId): re
     .flatMap((node) => reattach(session, state.name(node), state.name(leader)));
 }
 
+/** Points a running replica that follows no node, because its log has diverged, at the current leader. */
+export function reattachDiverged(session: SessionInternals, node: MachineId | undefined): readonly Statement[] {
+  const { state } = session;
+  const leader = findCurrentLeader(session);
+  const machine = node === undefined ? undefined : state.world.machines[node];
+  if (leader === undefined || machine?.up !== true || state.system.leaderProbe?.upstream?.(machine) !== undefined)
+    return [];
+  return reattach(session, state.name(machine.self), state.name(leader));
+}
+
 /** Makes the replaced leaders replicas of `leader`. */
 export function demoteReplaced(session: SessionInternals, leader: MachineId): readonly Statement[] {
   const { state } = session;
