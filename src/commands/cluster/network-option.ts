@@ -18,7 +18,8 @@ export const describeNetworkOption = (): readonly Block[] => [
     ['net=lan, the default, gives every link a round trip of about 1 ms, and net=wan about 80 ms.'],
     [
       'net="a b | c" names sites, written as for partition. Links within a site are as in lan, and links between ' +
-        'sites as in wan. Nodes that are not named form one more site.',
+        'sites as in wan. Nodes that are not named form one more site, but supporting nodes join the largest. ' +
+        'With dc= on Cassandra, net=wan makes the data centres the sites.',
     ],
     ['net="a-c 50ms" sets the round trip of one pair. It wins over the others, as in net="a b | c, a-c 200ms".'],
     ['Distance is no fault, so heal leaves it.'],
@@ -61,11 +62,16 @@ function parseSites(list: WordToken, names: readonly string[]): ClusterSetup['si
   const span = sourceSpanOf(list);
   const siteOf = new Map<string, readonly string[]>();
   for (const site of sites) {
-    if (site.length === 0) return new Problem('one of these sites is empty', 'name a node on both sides of each |', span);
+    if (site.length === 0)
+      return new Problem('one of these sites is empty', 'name a node on both sides of each |', span);
     for (const name of site) {
       const earlier = siteOf.get(name);
       if (earlier !== undefined)
-        return new Problem(`node ${name} is ${earlier === site ? 'named twice' : 'in two sites'}`, 'name each node once', span);
+        return new Problem(
+          `node ${name} is ${earlier === site ? 'named twice' : 'in two sites'}`,
+          'name each node once',
+          span,
+        );
       siteOf.set(name, site);
     }
   }

@@ -163,7 +163,9 @@ function bracketCells(model: StageModel, nodes: readonly StageNode[], detail: De
     const text = textAfterName(model, node, detail);
     const mayShare = isMerged && node.leadership === 'none';
     const site = model.sites.findIndex((each) => each.nodes.includes(node.name));
-    const signature = mayShare ? `${node.side} ${site} ${faultyPeers.get(node.name) ?? ''} ${toPlainText(text)}` : node.name;
+    const signature = mayShare
+      ? `${node.side} ${site} ${faultyPeers.get(node.name) ?? ''} ${toPlainText(text)}`
+      : node.name;
     const group = groups.get(signature) ?? { node, names: [], text };
     group.names.push(node.name);
     groups.set(signature, group);

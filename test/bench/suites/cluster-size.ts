@@ -1,4 +1,6 @@
+import { openSession } from '../../../src/commands/index.ts';
 import { assertDefined } from '../../../src/core/unreachable.ts';
+import { executeVerbatim } from '../../harness/session-scripts.ts';
 import '../../harness/systems.ts';
 import { findSystem } from '../../../src/systems/index.ts';
 import { timeBaselineLoop } from '../baseline.ts';
@@ -71,6 +73,21 @@ function measureClients(): Metric {
   return compareTimes('etcd: a script with 1,000 named clients / 100', ms.many, ms.few, 20);
 }
 
+/** Times `use` in this process, because start-up would hide the difference. */
+function measureSites(): Metric {
+  const listSite = (first: number): string => Array.from({ length: 250 }, (_, i) => `n${first + i}`).join(' ');
+  const sites = `"${listSite(1)} | ${listSite(251)}"`;
+  const measureNs = (net: string): number =>
+    measureCpuNs(() => executeVerbatim(openSession(), `use cassandra nodes=500 net=${net}`));
+  const ns = runInterleaved(ROUNDS, { sites: () => measureNs(sites), wan: () => measureNs('wan') }, WARMUP_ROUNDS);
+  return {
+    label: 'use with 500 nodes: two sites / net=wan',
+    samples: ratios(ns.sites, ns.wan),
+    unit: 'x',
+    target: { atMost: 2 },
+  };
+}
+
 /**
  * Checks that the cost per event is independent of cluster size, relative to a baseline loop with
  * the same queue depth.
@@ -78,6 +95,6 @@ function measureClients(): Metric {
 export const clusterSizeBenchmark: Benchmark = {
   name: 'scale',
   title: 'Time per event / baseline loop, by cluster size, with eight clients; time by number of clients',
-  run: () => [...SYSTEMS.flatMap(measureSystem), measureClients()],
-  headline: () => [...measureSystem('cassandra'), measureClients()],
+  run: () => [...SYSTEMS.flatMap(measureSystem), measureClients(), measureSites()],
+  headline: () => [...measureSystem('cassandra'), measureClients(), measureSites()],
 };
