@@ -54,6 +54,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['why/explanation-properties.', 'random'],
   ['why/first-experiments/', 'random'],
   ['why/guards.', 'random'],
+  ['why/in-flight.', 'random'],
   ['why/remedies.', 'random'],
   ['why/remedy-spelling.', 'random'],
   ['why/rule-coverage.', 'random'],

@@ -192,7 +192,9 @@ function* findCauses(
 
   const isLost = writeLost === true || missedWrite?.isLost === true;
   const disabling = defaults.filter(({ disables }) => disables !== undefined).map(({ option }) => option);
-  const observed = { result, suspects: findSuspects(diagnosis), missedWrite: missedWrite?.op, isLost, disabling };
+  const isFailover = diagnosis.result.kind === 'stale' && diagnosis.result.absence.isFailover;
+  const suspects = findSuspects(diagnosis);
+  const observed = { result, suspects, missedWrite: missedWrite?.op, isLost, isFailover, disabling };
   return yield* verifyCauses(session, observed, triesSettings);
 }
 

@@ -5,6 +5,7 @@ import type { Options } from '../../systems/index.ts';
 import type { Factor } from '../../why/index.ts';
 import { parseCommands } from './edit-statement.ts';
 import type { Observation } from './judge-variant.ts';
+import { findPromoted } from './manual-failover.ts';
 import { listSettingsOf } from './variant-runs.ts';
 
 // The settings that may have caused a result, and the stricter ones that may have prevented it, for verified-causes.ts
@@ -93,6 +94,15 @@ export function isTimeLimit({ state }: SessionInternals, name: string): boolean 
 
 export function defaultOf({ state }: SessionInternals, name: string): string | undefined {
   return state.system.options.find((spec) => spec.name === name)?.default;
+}
+
+/** The settings that protect acknowledged writes, cheapest first. The last waits for the node that was promoted. */
+export function listDurabilityOptions(session: SessionInternals): readonly Options[] {
+  const { state } = session;
+  const { durabilityOptions = [], awaitReplica } = state.system;
+  const promoted = findPromoted(session);
+  if (promoted === undefined || awaitReplica === undefined) return durabilityOptions;
+  return [...durabilityOptions, awaitReplica(state.name(promoted), state.servers.length - 1)];
 }
 
 /** The client library that chooses an option's default, if the server does not. */

@@ -12,7 +12,14 @@ import {
 import { parseCommands, repeatCommand } from './edit-statement.ts';
 import { isImprovement, type Observation, VariantJudge, type Verdict } from './judge-variant.ts';
 import { isAdministrative } from './observe-run.ts';
-import { defaultClientOf, defaultOf, isTimeLimit, listConsistencyOptions, listSettings } from './suspect-settings.ts';
+import {
+  defaultClientOf,
+  defaultOf,
+  isTimeLimit,
+  listConsistencyOptions,
+  listDurabilityOptions,
+  listSettings,
+} from './suspect-settings.ts';
 import { entriesUntilResult, ReplayBudget, tryStatements } from './trial-run.ts';
 import { VariantRunner } from './variant-runs.ts';
 
@@ -255,13 +262,15 @@ class CauseSearch {
   private *findSaferSetting(): Generator<void, SaferSetting | undefined> {
     if (!this.triesSettings) return undefined;
     const { session } = this;
-    const { isLost, disabling } = this.observed;
-    const durable = session.state.system.durabilityOptions ?? [];
+    const { isLost, isFailover, disabling } = this.observed;
+    const durable = listDurabilityOptions(session);
     // `disabling` names the options that kept a protection which the script had set from applying. Changing them is
     // tried first.
     const enabling = durable.filter((options) => disabling.some((name) => name in options));
+    const forWrite = isLost || isFailover ? durable : [];
+    const forRead = isLost ? [] : listConsistencyOptions(session);
 
-    for (const options of new Set([...enabling, ...(isLost ? durable : listConsistencyOptions(session))])) {
+    for (const options of new Set([...enabling, ...forWrite, ...forRead])) {
       // The replay has `options` on `use`, and drops the script's own settings of the same names.
       const overrides = this.factors.filter(({ setting }) => setting !== undefined && setting.name in options);
       const replaced = listConflictingSettings(overrides, options);

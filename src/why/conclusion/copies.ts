@@ -2,6 +2,7 @@ import { groupBy } from '../../core/arrays.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_REPLIED, type TracedFault } from '../../sim/trace.ts';
 import { findSurvivedElection } from '../facts/elections.ts';
+import { findOutrunFault, isUnderway } from '../facts/in-flight.ts';
 import { findLeaderWithout } from '../facts/leaders.ts';
 import type { LeaderPeriod } from '../facts/leadership.ts';
 import { findDiscardReasons, findReplicationObstacles } from '../facts/replication.ts';
@@ -216,10 +217,11 @@ export function describeLeaderWithout(
   }
 
   const claim = claimCopies(life, [leader.node], 'missing', run.timeUs(leader.takeoverRow));
-  if (!isIntroduced)
-    return [
-      clause('{takeover:clause} without the write', { takeover: describeTakeover(run, leader, 'became') }, claim),
-    ];
+  if (!isIntroduced) {
+    const takeover = describeTakeover(run, leader, 'became');
+    const remark = isUnderway(run, life, leader.node, leader.takeoverRow) ? ', which was still on its way' : '';
+    return [clause(`{takeover:clause} without the write${remark}`, { takeover }, claim)];
+  }
   // The reason for such a drop is taken to say that the new leader lacked the write.
   const isDiscarded = life.dropsBy(row).some((drop) => drop.row > leader.takeoverRow);
   return isDiscarded ? [] : [clause('{node:node} did not have the write', { node: leader.node }, claim)];
@@ -227,10 +229,26 @@ export function describeLeaderWithout(
 
 /** Adds the fault that had kept a write from a node to the statement that the node took over without it. */
 export function withMissedWriteCause(run: IndexedRun, takeover: Clause, life: WriteLife, leader: LeaderPeriod): Clause {
-  const obstacles = findReplicationObstacles(run, life.origin, [leader.node], leader.takeoverRow).filter(
+  const obstacles = findReplicationObstacles(run, life, [leader.node], leader.takeoverRow).filter(
     ({ node }) => node === leader.node,
   );
   return withObstacles(run, takeover, [], obstacles);
+}
+
+/** "it reached b only because it had left a before `crash a`". `write` is the subject. */
+export function describeSurvivalInFlight(
+  run: IndexedRun,
+  life: WriteLife,
+  nodes: readonly MachineId[],
+  row: number,
+  write: Clause,
+): readonly Clause[] {
+  const fault = findOutrunFault(run, life, nodes, row);
+  if (fault === undefined) return [];
+  const template =
+    '{write:clause} reached {nodes:nodes} only because it had left {origin:nodes} before {command:command}';
+  const facts = { write, nodes, origin: fault.nodes, command: fault.command };
+  return [clause(template, facts, claimCopies(life, nodes, 'held', run.timeUs(row)))];
 }
 
 /** Reports that a write took effect only under a later leader, which had it in its log. */
