@@ -110,12 +110,12 @@ function stepsOfFence(lines: readonly string[], { info, line, body }: CodeFence)
 }
 
 /**
- * The first step of each scenario that has never been recorded, and would start on the default cluster although an
- * earlier one has `use`. Only a file without front matter starts a scenario without `use`.
+ * The first step of each scenario that has never been recorded, and would start on the default cluster although it
+ * follows other commands. Only a file without front matter starts a scenario without `use`.
  */
 export function findStepsLackingUse({ scenarios }: Transcript): readonly TranscriptStep[] {
-  const firstWithUse = scenarios.findIndex((steps) => steps.some((step) => startsWithUse([step])));
-  return scenarios.slice(firstWithUse < 0 ? scenarios.length : firstWithUse + 1).flatMap((steps) => {
+  const [, ...later] = scenarios.filter((steps) => steps.some(isCommand));
+  return later.flatMap((steps) => {
     const isRecorded = steps.some(({ output }) => output !== undefined && output.to > output.from);
     return isRecorded || startsWithUse(steps) ? [] : (steps.find(isCommand) ?? []);
   });
