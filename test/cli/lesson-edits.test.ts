@@ -183,6 +183,17 @@ describe('after an edit to a lesson', () => {
     expect(exportOver(WEEK_1, CORRECTED_KEY)).toMatch(/"Size".*marked differently.*\n.*--regrade/);
     expect(exportOver(WEEK_1, withFrontMatter(edited, `renamed: { ${entries.join(', ')} }`))).toBe('');
   });
+
+  it("export gives the entry that keeps the page's answers after a title's capitals change", () => {
+    const exportOver = (text: string): string => {
+      run('export', workspace.writeFile('week1.md', WEEK_1), '-o', 'page.html', '--force');
+      return run('export', workspace.writeFile('week1.md', text), '-o', 'page.html', '--force').stderr;
+    };
+    const edited = WEEK_1.replace('Quorms', 'QUORMS');
+    const warning = exportOver(edited);
+    expect(warning).toContain('renamed: { "file-week1-md/Quorms": "file-week1-md/QUORMS" }');
+    expect(exportOver(followRemedy(edited, warning))).toBe('');
+  });
 });
 
 describe('after an edit that draws another case', () => {

@@ -3,7 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import type { EmbeddedBook } from '../../book/embedded-book.ts';
 import { isOtherDraw, questionsOf, type StoredQuestion } from '../../book/exercises/questions.ts';
 import { parseLesson } from '../../book/parse/lesson.ts';
-import { slugsOf } from '../../book/renames.ts';
+import { adviseRename, lessonNameOf, slugsOf } from '../../book/renames.ts';
 import type { Chapter } from '../../book/types.ts';
 import { Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
@@ -135,14 +135,17 @@ function compareKey(chapter: Chapter, name: string, earlier: StoredQuestion): Mi
   return earlier.choices?.some(hasOtherMark) === true ? { chapter, name, kind: 'key' } : undefined;
 }
 
-/** The chapters are the same, but the folder has another name, or a lesson has become a folder or the reverse. */
+/** The chapters are the same, but a title has other capitals, a folder another name, or only one page is a folder. */
 function explainOtherStorage(page: ReplacedPage, { title, chapters }: ExportInput): Problem {
   const what = `readers will not see their answers: the replaced page was "${clipInput(page.title, 200)}", but this is "${clipInput(title, 200)}"`;
+  const [[earlier], [chapter]] = [page.chapters, chapters];
+  if (earlier && chapter && page.chapters.length === 1 && chapters.length === 1)
+    return new Problem(what, adviseRename(chapter, lessonNameOf(earlier), lessonNameOf(chapter)));
   const isFolderRenamed = page.chapters.length > 1 && chapters.length > 1;
   return new Problem(
     what,
     isFolderRenamed
       ? 'give the folder its old name, and export it again'
-      : 'ask them to use Download on the old page, and Import on this one',
+      : 'export the old edition again, and ask them to use Download there, and Import on the new one',
   );
 }
