@@ -1,10 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { withoutMarkup } from '../../src/book/markdown/fragment.ts';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { documentOf, findNamingComments, stripPrivateText } from '../../src/book/parse/private-text.ts';
 import { cutAfterQuit } from '../../src/book/parse/script.ts';
-import { findCutText, findNestedComments, findRemarkNotes } from '../../src/book/validate/surprises.ts';
+import { findCutText, findNestedComments } from '../../src/book/validate/surprises.ts';
+import { findVisibleNotes } from '../../src/book/validate/visible-notes.ts';
 import { ESSAY, GUESS, parse, QUIZ } from '../harness/edited-lesson.ts';
 
 const NOTES = [
@@ -245,6 +247,11 @@ describe('a comment in a text that names stored answers or a link', () => {
   });
 });
 
+function findMarks(text: string, file: string = 'talk.md') {
+  const chapter = parse(text, file);
+  return findVisibleNotes(chapter, text, stripPrivateText(chapter, text, true));
+}
+
 it.each([
   ['Text.\n???\nNote.\n\n---\n\nMore.\n\n???  \nNote.', [2, 9]],
   ['- item\n???\nNote.', [2]],
@@ -252,7 +259,80 @@ it.each([
   ['Text. <!--\n???\n-->\n\n???', [5]],
   ['Text.\n\n<pre>\n???\n</pre>\n\n    ???\n\n\\???\n\nWhat???\n\n<!-- note:\n???\n-->', []],
 ])("finds remark's notes outside code and comments in %j", (text, lines) => {
-  expect(linesFound(findRemarkNotes, text)).toEqual(lines);
+  expect(findMarks(text).map(({ at }) => at.line)).toEqual(lines);
+});
+
+describe('the mark of a note that readers would see', () => {
+  it.each([
+    ['talk.md', '<!-- note: Draw a --> b. SECRET -->', ['1:33']],
+    ['talk.md', '\ufeffText.\r\n\r\nA <!-- note: a --> b\r\nSECRET --> and more.', ['4:8']],
+    ['talk.md', 'A <!-- old a --> SECRET --> and more.', ['1:25']],
+    ['talk.md', '## A <!-- note: a --> SECRET -->\n\n| a |\n| - |\n| <!-- note: a --> b --> |', ['1:30', '5:22']],
+    ['talk.md', 'Run `read x <!-- note: SECRET `x` -->', ['1:13', '1:35']],
+    ['talk.md', 'Run `read x <!-- note: SECRET --> and `read y`.', ['1:13']],
+    ['talk.md', 'Text \\<!-- note: SECRET --> and more.', ['1:25']],
+    ['talk.md', 'Text <!-- SECRET', ['1:6']],
+    ['talk.md', 'Text.\n[//]: # (SECRET)\n\n> Text.\n> [comment]: <> (SECRET)', ['2:1', '5:3']],
+    ['talk.md', 'Text.\nNote:\nSECRET\n\n- a\n  NOTES: \n  SECRET', ['2:1', '6:3']],
+    ['talk.md', '<aside class="notes">\nSECRET\n</aside>\n\n::: notes\nSECRET\n:::', ['1:1', '5:1']],
+    ['talk.md', '~~~cap\nset x 1  # <!-- note: SECRET -->\n~~~', ['2:12', '2:30']],
+    ['talk.md', QUIZ.replace('choices:', 'lesson: A <!-- a --> SECRET -->\nchoices:'), ['8:29']],
+    ['talk.md', '---\ntitle: A <!-- a --> SECRET -->\n---\nText.', ['2:28']],
+    ['talk.cap', '# <!-- note: Ask.\n#\n# SECRET -->\nread x', ['1:3', '3:10']],
+    ['talk.cap', 'set x 1  # <!-- note: SECRET -->', ['1:12', '1:30']],
+    ['talk.cap', '# Text.\n  # Note:\n# ???\n# [//]: # (SECRET)\nread x', ['2:5', '3:3', '4:3']],
+  ])('is found in %s: %j', (file, text, places) => {
+    expect(findMarks(text, file).map(({ at }) => `${at.line}:${at.from + 1}`)).toEqual(places);
+  });
+
+  it.each([
+    ['talk.md', 'Then a --> b. <!-- note: c -->\nAnd b --> c <!-- note: d --> too.\n\nAnd c --> d.'],
+    ['talk.md', 'A **quorum** <!-- word --> sends a --> b, and `<!-- note:` starts a note, b --> c.'],
+    ['talk.md', '- One <!-- note: c --> item\n- Then a --> b.'],
+    ['talk.md', 'Note: a is down.\n\n### Notes:\n\n:::note\nText.\n:::\n\n<aside class="footnotes">A</aside>'],
+    ['talk.md', '1. Write.\n2. ???\n3. Read.\n\n[//]: # (hidden)\n\n<!--\nNote:\n-->'],
+    ['talk.md', '## The mark `<!--`\n\n~~~\nNote:\na -->\n~~~\n\n    ::: notes\n\n<code>a --></code> `b\nNote:\nc`'],
+    ['talk.md', '---\nnotes:\n  - a\n# a -->\n---\n~~~cap\nset x "<!-- note: a -->" # not `<!--`\n~~~'],
+    ['talk.md', '~~~cap try\nset x 1\nexpect ok\n# hint: Write. <!-- note: a -->\n~~~'],
+    ['talk.cap', '# Then a --> b. <!-- note: c -->\nset x "a -->" # a --> b\nquit\n# <!-- note:'],
+  ])('is not found in %s: %j', (file, text) => {
+    expect(findMarks(text, file)).toEqual([]);
+  });
+
+  it.each(['a <!-- b', 'a -->', '[//]: # (a)', 'Notes:', '<aside class="notes">', '::: notes', '???'])(
+    'is shown after either remedy: %s',
+    (line) => {
+      const [{ at, remedy }] = findMarks(`Text.\n${line}`);
+      const escaped = /to show the mark, write (.*) or put/.exec(remedy)[1];
+      for (const shown of [line.slice(0, at.from) + escaped + line.slice(at.to), `\`${line}\``]) {
+        expect(findMarks(`Text.\n${shown}`)).toEqual([]);
+        expect(withoutMarkup(`Text.\n${shown}`)).toBe(`Text. ${line}`);
+      }
+    },
+  );
+});
+
+it.each([
+  'layout: center\n# SECRET class: wide\ntransition: fade',
+  '# SECRET\nlayout: center',
+  'layout: SECRET\n\nclass:\n- SECRET\n- wide\n',
+])("hides a slide's settings whole: %j", (settings) => {
+  for (const before of ['Text.\n', '<div>Text.</div>', '- Text.\n']) {
+    const text = `${before}\n---\n${settings}\n---\n\nMore.`;
+    expect(contentOf(text)).toBe(contentOf(`${before}\n\n---\n\nMore.`));
+    expect(contentOf(strip(text))).toBe(contentOf(text));
+    expect(strip(text)).not.toContain('SECRET');
+  }
+});
+
+it.each([
+  '# Shown\n\nread: 5 ms\n',
+  '# Shown\nread: 5 ms\n',
+  '## Shown\nread: 5 ms\n',
+  '\nread: Shown\n',
+  'read: Shown\n\nMore text.\n',
+])('takes the slide %j for no settings', (slide) => {
+  expect(contentOf(`Text.\n\n---\n${slide}\n---\n\nMore.`)).toContain('Shown');
 });
 
 it('finds a note after a code span that began on the line before', () => {
@@ -277,6 +357,13 @@ it.each([
   [QUIZ.replace('{ text: all of them }', 'text: all\n    feedback: Because command #4 ran first.'), [11]],
   [QUIZ.replace('{ text: all of them }', 'text: all\n    feedback: #4 ran first.'), [11]],
   [QUIZ.replace('choices:', 'hints:\n  - See #4.\nchoices:'), [9]],
+  [QUIZ.replace('{ text: all of them }', 'text: all\n    feedback: The # of replicas decides.'), [11]],
+  [QUIZ.replace('{ text: all of them }', 'text: all\n    feedback: Because command\n      #4 ran first.'), [12]],
+  [QUIZ.replace('title: Size', 'title:\u00a0The # of nodes'), [6]],
+  ['~~~exercise\nkind: do\ngoal: expect ok  # a label\n~~~', [3]],
+  ['~~~exercise\nkind: design\nincidents:\n  - goal: expect ok # c\n  - goal: expect ok #c\n~~~', []],
+  [QUIZ.replace('title: Size', 'title: Size  # c\n#c').replace('three?', 'three? # c'), []],
+  [GUESS.replace(/choices:.*/, 'choices:\n  - value: old # c\n  - outcome: ok # c'), []],
   [ESSAY.replace('no quorum.', 'no vote #2.'), [8]],
   ['---\ntitle: Talk #2\nauthor: Ana #1\n---\nText.', [2]],
   [QUIZ.replace('slug: size', 'slug: size #old').replace('choices:', 'lesson: Yes. # c\nrecap: "#4"\nchoices: #c'), []],

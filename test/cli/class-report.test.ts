@@ -322,7 +322,7 @@ describe('cap-tutor author check', () => {
     const { stdout } = check(
       workspace.writeFile('deck.md', '# One\n\n```text\n???\n```\n\n# Two\n\nText.\n???\nThe answer.\n'),
     );
-    expect(stdout.match(/:\d+:1: advice: in remark/g)).toEqual([':10:1: advice: in remark']);
+    expect(stdout.match(/:\d+:1: advice: this \?{3}/g)).toEqual([':10:1: advice: this ???']);
   });
 
   it('lists the answers that a design accepts', () => {

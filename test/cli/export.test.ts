@@ -141,13 +141,26 @@ describe('text that may be private', () => {
       expect(text).toMatch(/draft\.md:5:1: .*contains another <!--/);
   });
 
-  it('warns of text that a # cuts short', async () => {
-    const file = write('cut.md', GUESS.replace('choices:', 'hint: See command #4.\nchoices:'));
-    const { code, printed } = await exportTo('cut-handout.md', { file });
-    expect([code, printed]).toEqual([0, expect.stringMatching(/cut\.md:5:19: warning: hint: ends at this #/)]);
-  });
+  it.each([
+    ['arrow.md', '# Deck\n\n<!-- note: Draw a --> b. The answer. -->\n', '3:38: '],
+    ['remark.cap', 'use etcd\nset x 1  # <!-- note: The answer. -->\n', '2:12: '],
+    ['cut.md', GUESS.replace('choices:', 'hint: See command #4.\nchoices:'), '5:19: '],
+  ])(
+    'refuses %s in every format, at the place that `author check` names, and still prints it',
+    async (name, text, place) => {
+      const file = write(name, text);
+      for (const extension of ['html', 'md', 'cast', 'svg']) {
+        const { code, printed } = await exportTo(`refused.${extension}`, { file });
+        expect([code, existsSync(pathOf(`refused.${extension}`))]).toEqual([2, false]);
+        expect(printed).toContain(`${name}:${place}`);
+        expect(printed).toMatch(/refuses the lesson\n(?=.*to hide)(?=.*to show)/);
+      }
+      expect(workspace.run(['author', 'check', file, '--seeds', '1']).stdout).toContain(`${name}:${place}advice`);
+      expect(workspace.run(['learn', file]).code).toBe(0);
+    },
+  );
 
-  it('exports that lesson after either remedy, and prints it as it is', async () => {
+  it('exports a lesson with ??? after either remedy, and prints it as it is', async () => {
     await exportTo('escaped.md', { file: write('as-text.md', deck.replace('???', '\\???')) });
     expect(read('escaped.md')).toMatch(/\?\?\?\sThe answer/);
     await exportTo('noted.md', { file: write('as-note.md', deck.replace(/\?{3}\n(.*)/, '<!-- note: $1 -->')) });

@@ -42,6 +42,8 @@ const SLOTS = {
   '⁵': words.map((text) => ` # ${text}`),
   /** The same, or a line of its own. */
   '⁶': words.chain((text) => fc.constantFrom(` # ${text}`, `\n# ${text}`)),
+  /** After YAML text that is no sentence, where a comment needs a wide gap. */
+  ⁿ: words.map((text) => `  # ${text}`),
   /** In a YAML string in single quotes. */
   '⁷': fc.constantFrom(" # SECRET ''SECRET''", ' # SECRET'),
   /** In a YAML string in double quotes. */
@@ -53,9 +55,9 @@ const SLOTS = {
 };
 
 const exercise = (kind: string, fields: string): string =>
-  `~~~exercise\nkind: ${kind}⁶\nslug: exercise-N⁵\ntitle: Title²⁵\nquestion: What is \`<!-- code -->\`?⁵\n${fields}\n~~~`;
+  `~~~exercise\nkind: ${kind}⁶\nslug: exercise-N⁵\ntitle: Title²ⁿ\nquestion: What is \`<!-- code -->\`?⁵\n${fields}\n~~~`;
 const HELP = `hints:⁵
-  - Count.²⁵
+  - Count.²ⁿ
   - "Count\\nagain.²"⁵
 lesson: |⁵
   Two are¹ enough.³
@@ -64,7 +66,7 @@ lesson: |⁵
 
       <!-- code -->`;
 const CHOICES = `choices:
-  - text: a value⁵
+  - text: a valueⁿ
     expect: |
       expect ok⁶
     feedback: >-
@@ -90,6 +92,7 @@ const LESSON_PIECES = [
   '## <!--fit--> Wide N⁹\n\nText.',
   '## Named² <!-- #named-N -->⁴\n\nText.',
   'Underlined N⁹\n===\n\nText.',
+  'Slide.\n\n---\nlayout: center⁶\n\nclass:⁶\n  - wide⁵\n---\n\nText.',
   'Slide.\n\n---\nlayout: center⁵\nclass: "a # b"⁵\n---\n\nText.',
   '### Aside² <!-- background -->\n\nOptional.¹\n\n<!-- /background -->',
   '~~~cap\nuse etcd⁰\nset x "<!-- value -->"⁰\n~~~',
@@ -112,11 +115,11 @@ near:\n  - commands: |\n      set x "# 2"⁶\n    when: 'expect ok⁷'\n    feed
   exercise(
     'order',
     `setup: |\n  use cassandra net=wan⁶\ncommand: "set x 1 @a level=one⁸"\nitems:
-  - text: acknowledged⁵\n    when: |\n      expect op 2 ok⁶\n  - { text: stored, when: 'expect x@c = 1⁷' }`,
+  - text: acknowledgedⁿ\n    when: |\n      expect op 2 ok⁶\n  - { text: stored, when: 'expect x@c = 1⁷' }`,
   ),
   exercise(
     'design',
-    `choose: { w: [one, all] }⁵\nincidents:\n  - text: a crash⁵\n    run: |\n      use cassandra; crash c; set x 1 level=$w⁰
+    `choose: { w: [one, all] }⁵\nincidents:\n  - text: a crashⁿ\n    run: |\n      use cassandra; crash c; set x 1 level=$w⁰
     goal: expect ok⁵\n${HELP}`,
   ),
   exercise(
@@ -124,11 +127,11 @@ near:\n  - commands: |\n      set x "# 2"⁶\n    when: 'expect ok⁷'\n    feed
     `setup: use etcd⁵\nprobes: |\n  read x@c⁰\nfaults:\n  - text: a crash\n    commands: |\n      crash c⁰
     explanation: Refused.²\n  - { text: a partition, commands: partition c, explanation: Late.² }⁵`,
   ),
-  exercise('quiz', 'choices:\n  - { text: two, correct: true, feedback: "Yes.²" }⁵\n  - text: three⁶'),
+  exercise('quiz', 'choices:\n  - { text: two, correct: true, feedback: "Yes.²" }⁵\n  - text: threeⁿ⁶'),
   exercise('explain', 'model: |\n  A quorum¹ is missing.³\npoints: [a quorum]⁵'),
   exercise('drill', `skill: majority-arithmetic⁵\n${HELP}`),
 ];
-const LESSON_STARTS = ['# Title⁹\n\nText.¹', '---\ntitle: "C# basics"⁶\nsummary: Short.²⁵\n---\n\nText.⁴'];
+const LESSON_STARTS = ['# Title⁹\n\nText.¹', '---\ntitle: "C# basics"⁶\nsummary: Short.²ⁿ\n---\n\nText.⁴'];
 
 const SCRIPT_PIECES = [
   '# Shown¹ text, and `<!-- code -->`.¹³\nset x "<!-- value -->"',
@@ -143,7 +146,7 @@ const SCRIPT_STARTS = [
   '# A text.¹\nset x 1',
 ];
 
-const SLOT = /[¹²³⁴⁵⁶⁷⁸⁹⁰°]| TALK/g;
+const SLOT = /[¹²³⁴⁵⁶⁷⁸⁹⁰°ⁿ]| TALK/g;
 
 /** A text with some of its slots filled, and the same with only the listed ones. */
 function fillSlots(template: string, isScript: boolean) {
@@ -179,6 +182,10 @@ function exportAs(format: string, file: string, text: string) {
   writeFileSync(join(folder, file), text);
   const input = loadExportInput(join(folder, file), format);
   if (!('chapters' in input)) throw new Error(input.map(({ what, at }) => `line ${at?.line}: ${what}`).join('\n'));
+  return render(format, input);
+}
+
+function render(format: string, input) {
   const isPage = format === '.html';
   const {
     html,
@@ -215,5 +222,85 @@ it('exports a comment or note only from the listed places, and shows the same te
       }
     }),
     propertyRuns(400),
+  );
+});
+
+// Notes that an export cannot always hide. Each `@` below is a place for one, which continues with the line's margin.
+
+const riskyWords = fc.constantFrom(
+  'SECRET',
+  'Draw a --> b. SECRET',
+  'SECRET a-->SECRET',
+  'SECRET ` SECRET',
+  'SECRET `x` SECRET',
+  'SECRET `a --> b` SECRET',
+);
+const riskyNote = fc
+  .tuple(
+    fc.constantFrom('', '', '\\', 'Run `read x '),
+    fc.constantFrom('note: ', 'NOTES: ', '\nnote: '),
+    fc.array(riskyWords, { minLength: 1, maxLength: 3 }),
+    fc.constantFrom(' ', '\n', '\n\n'),
+    fc.constantFrom(' -->', '\n-->', ' -->  '),
+  )
+  .map(([before, start, texts, gap, end]) => ({ note: `${before}<!-- ${start}${texts.join(gap)}${end}`, gap }));
+const OTHER_TOOLS = [
+  '[//]: # (SECRET)',
+  '[comment]: <> (SECRET)',
+  'Note:\nSECRET',
+  'NOTES: \n\nSECRET',
+  '<aside class="notes">SECRET</aside>',
+  "<ASIDE id=a\nclass='small notes'>\nSECRET\n</ASIDE>",
+  '::: notes\nSECRET\n:::',
+  ':::: {.notes}\nSECRET\n::::',
+];
+const riskyText = fc.oneof(
+  riskyNote.map(({ note }) => note),
+  riskyNote.filter(({ gap }) => gap !== '\n\n').map(({ note }) => `${note} and more.`),
+  fc.constantFrom(...OTHER_TOOLS).map((note) => `\n${note}`),
+);
+const RISKY_PLACES = [
+  ['talk.md', 'Text.\n\n@\n\nMore.'],
+  ['talk.md', 'Text @\nMore.'],
+  ['talk.md', '- Item\n  text @\n- Next'],
+  ['talk.md', '> Text @'],
+  ['talk.md', '<details>\n<summary>More</summary>\n\nText @\n\n</details>'],
+  ['talk.md', exercise('explain', 'model: |\n  Text @').replace(SLOT, '').replace('-N', '')],
+  ['talk.cap', 'use etcd\n# Text @\nset x 1'],
+  ['talk.cap', 'use etcd\n# @\nset x 1'],
+];
+const COMMAND_PLACES = [
+  ['talk.cap', 'set x 1  # @'],
+  ['talk.md', '~~~cap\nset x 1  # @\n~~~'],
+  ['talk.md', '~~~cap\n# @\nset x 1\n~~~'],
+  ['talk.md', '~~~cap transcript\n> set x 1 # @\n~~~'],
+  ['talk.md', '~~~cap try\nuse etcd\nset x 1 # @\nexpect ok\n~~~'],
+  ['talk.md', '~~~cap twins c\n# One @\nuse etcd; state c\n# Two\nuse etcd; state c\n~~~'],
+  ['talk.md', exercise('do', 'goal: expect x@a = 1\nsolution: |\n  set x 1 # @').replace(SLOT, '').replace('-N', '')],
+];
+
+it('leaves out a note with arrows or backticks, or in the form of another tool, or else refuses the export', () => {
+  const anyPlace = fc.oneof(
+    { arbitrary: fc.tuple(fc.constantFrom(...RISKY_PLACES), riskyText), weight: 4 },
+    fc.tuple(
+      fc.constantFrom(...COMMAND_PLACES),
+      riskyWords.map((text) => `<!-- note: ${text} -->`),
+    ),
+  );
+  const anyFormat = fc.constantFrom(...EXPORT_FORMATS.keys());
+  fc.assert(
+    fc.property(anyPlace, anyFormat, fc.constantFrom('\n', '\r\n'), ([[file, place], note], format, newline) => {
+      const margin = /^([ >]*(?:# )?)(?:Text |text )?@/m.exec(place)?.[1] ?? '';
+      const text = place.replace(/@(?!a)/, () => note.replaceAll('\n', `\n${margin}`));
+      writeFileSync(join(folder, file), text.replaceAll('\n', newline));
+      const input = loadExportInput(join(folder, file), format);
+      if ('chapters' in input) {
+        const { shown, source } = render(format, input);
+        expect(shown + source).not.toContain('SECRET');
+      } else {
+        expect(input.map(({ what }) => what).join()).toContain('readers would see');
+      }
+    }),
+    propertyRuns(2400),
   );
 });
