@@ -99,8 +99,7 @@ describe.each(Object.keys(WRITING))('%s', (kind) => {
 test('a draft can be submitted after reading on, and Download names it until then', async () => {
   const page = await openQuestion();
   await box(page).fill(TEXT);
-  await button(page, 'Show the answer').click();
-  await button(page, 'Continue').click();
+  await button(page, 'Do this later').click();
   await page.getByText('The text after').filter({ visible: true }).waitFor();
 
   const dialog = page.getByRole('dialog', { name: 'Progress' });
@@ -120,6 +119,26 @@ test('a draft can be submitted after reading on, and Download names it until the
   await box(page).waitFor({ state: 'detached' });
   expect(await download()).toContain('Dear owner,\\n\\ntwo');
   expect(await dialog.getByRole('alert').count()).toBe(0);
+});
+
+test.each([
+  ['the button', (page: Page) => button(page, 'Do this later').click()],
+  ['Enter twice', (page: Page) => box(page).pressSequentially('\n\n')],
+  ['skip', (page: Page) => page.getByRole('textbox', { name: 'Command', exact: true }).pressSequentially('skip\n')],
+])('moving on by %s hides the model answer, also after a reload', async (_, moveOn) => {
+  const page = await openQuestion();
+  await moveOn(page);
+  await page.getByText('The text after').filter({ visible: true }).waitFor();
+  expect(await mainText(page)).not.toContain('Model answer');
+  await page.reload();
+  await box(page).waitFor();
+  expect(await mainText(page)).not.toContain('Model answer');
+});
+
+test('the model answer has a button of its own', async () => {
+  const page = await openQuestion();
+  await button(page, 'Show the model answer').click();
+  await expect.poll(() => mainText(page)).toContain('Model answer: Any two');
 });
 
 describe('typing that began at the prompt', () => {
@@ -157,14 +176,6 @@ test('the box grows with its text', async () => {
   const page = await openQuestion();
   await box(page).fill(`${'A long paragraph of an answer. '.repeat(30)}\n\n`.repeat(3));
   expect(await box(page).evaluate((area) => area.scrollHeight - area.clientHeight)).toBeLessThanOrEqual(1);
-});
-
-test('Enter in an empty box moves on', async () => {
-  const page = await openQuestion();
-  await box(page).press('Enter');
-  await box(page).press('Enter');
-  await page.getByRole('main').getByText('Any two majorities overlap').first().waitFor();
-  expect(await box(page).inputValue()).toBe('');
 });
 
 test('a second tab does not replace a draft', async () => {

@@ -102,11 +102,15 @@ const lesson = (number, text) =>
 
 it.each([
   ['quiz', exercise('task', QUIZ)],
-  ['written answer', exercise('task', 'kind: explain\nmodel: No majority.\npoints: [the cause]')],
+  [
+    'written answer whose model was shown',
+    exercise('task', 'kind: explain\nmodel: No majority.\npoints: [the cause]'),
+    'solution',
+  ],
   ['timeline', '~~~cap timeline name=task\n# one | A.\nuse postgres\nset x 1\n# two | B.\nuse postgres\nset x 2\n~~~'],
   ['command exercise', exercise('task', 'kind: do\ngoal: expect x@a = 1\nsolution: set x 1')],
-])('a skipped %s stays skipped through two restarts', async (_, text) => {
-  const reader = await typeAll(await readerAt('task', {}, [lesson(1, text)]), 'skip');
+])('a skipped %s stays skipped through two restarts', async (_, text, line = 'skip') => {
+  const reader = await typeAll(await readerAt('task', {}, [lesson(1, text)]), line);
   expect(placeOf(reader).isFinished).toBe(true);
   expect(placeOf(await reopen(await reopen(reader)))).toEqual(placeOf(reader));
 });
