@@ -13,10 +13,9 @@ import type { TuiResult, TuiState } from './tui-state.ts';
 
 // What the keys do beside a draft, which is a written answer that has not been submitted.
 //
-// An empty line submits directly after a line was added, unless that ends in a question mark: the reader may expect a
-// look-up, and press Enter to close it. At any other time it asks first. Only `skip` reads on and leaves the draft.
+// The first empty line asks, and a second one directly after it submits. Only `skip` reads on and leaves the draft.
 
-const ASK = 'Press Enter again to submit your draft, or type skip to go on without it.';
+const ASK = 'Press Enter again to submit your draft, or type another line, or skip.';
 const SUBMIT_OR_SKIP = 'Your draft is not submitted. Type submit, or skip to go on without it.';
 const RAN_AS_COMMAND = 'That is a command. To add it to your draft, end it with a full stop.';
 
@@ -57,9 +56,9 @@ export function runCommand(state: TuiState, line: string): TuiResult {
   );
 }
 
-/** Prepares the next key, after a line was entered in the state `before`: Enter may submit, or ↑ may recall the line. */
+/** Prepares the next key, after a line was entered in the state `before`: ↑ may recall the line. */
 export function prepareNextKey(state: TuiState, before: TuiState, line: string, kind: LineMeaning['kind']): TuiState {
-  if (kind === 'text') return { ...state, enterSubmits: !line.endsWith('?'), canRecallLine: false };
+  if (kind === 'text') return { ...state, canRecallLine: false };
   const part = revealedParts(state.reading).at(-1);
   if (!isWrittenExercise(part) || state.presentation !== undefined) return state;
 
