@@ -2,7 +2,7 @@ import { bookRequestOf } from '../../../commands/prompt/interpret.ts';
 import { parseBookCommand } from '../../../lang/book-commands.ts';
 import { type LineMeaning, withoutEffects } from '../../../reader/controller/book-state.ts';
 import { openQuestionOf } from '../../../reader/controller/disclosure.ts';
-import { draftOf, editablePartOf, lastChangeOf } from '../../../reader/controller/drafts.ts';
+import { draftOf, editablePartOf, lastChangeOf, upcomingWrittenPartOf } from '../../../reader/controller/drafts.ts';
 import { meaningOf } from '../../../reader/controller/line-meaning.ts';
 import { isWrittenExercise } from '../../../reader/state/page-parts.ts';
 import { playingRun, revealedParts } from '../../../reader/state/reader-state.ts';
@@ -59,7 +59,8 @@ export function runCommand(state: TuiState, line: string): TuiResult {
 /** Prepares the next key, after a line was entered in the state `before`: ↑ may recall the line. */
 export function prepareNextKey(state: TuiState, before: TuiState, line: string, kind: LineMeaning['kind']): TuiState {
   if (kind === 'text') return { ...state, canRecallLine: false };
-  const part = revealedParts(state.reading).at(-1);
+  const upcoming = upcomingWrittenPartOf(state);
+  const part = upcoming ?? revealedParts(state.reading).at(-1);
   if (!isWrittenExercise(part) || state.presentation !== undefined) return state;
 
   if (kind === 'undo') {
@@ -70,7 +71,8 @@ export function prepareNextKey(state: TuiState, before: TuiState, line: string, 
 
   // "Find the leader" and "Stop selling" are commands, but may be meant as the answer.
   const isPhrase = kind === 'command' && /\s.*\w$/.test(line) && state.reading === before.reading;
-  const mayBeAnswer = isPhrase && openQuestionOf(state) === part && meaningOf(before, `${line}.`).kind === 'text';
+  const mayBeAnswer =
+    isPhrase && (upcoming ?? openQuestionOf(state)) === part && meaningOf(before, `${line}.`).kind === 'text';
   const notice = state.notice ?? (mayBeAnswer ? RAN_AS_COMMAND : undefined);
   return { ...state, notice, canRecallLine: isPhrase || kind === 'refused' };
 }
