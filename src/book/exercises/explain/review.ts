@@ -1,13 +1,18 @@
 import { styled } from '../../../view/block.ts';
 import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
 import type { WrittenProgress } from '../../written-progress.ts';
-import { isCovered, togglePoint, uncoveredPoints } from '../../written-progress.ts';
-import type { Interaction } from '../interaction.ts';
+import { isCovered, togglePoint, uncoveredPoints, untickPoints } from '../../written-progress.ts';
+import type { ExerciseUpdate, Interaction } from '../interaction.ts';
 import type { InputDevice } from '../view.ts';
 import type { ExplainExercise } from './parse.ts';
 
 export const formatModelAnswer = ({ model }: ExplainExercise): string => `**Model answer:** ${model}`;
 export const tickVerb = (device: InputDevice): string => (device === 'keyboard' ? 'Type the number of' : 'Tick');
+
+const storeTicks = (written: WrittenProgress): ExerciseUpdate<WrittenProgress> => ({
+  state: written,
+  record: { ...EMPTY_EXERCISE_PROGRESS, written },
+});
 
 /** Lists the points that a stored answer left out, to be ticked. It never blocks the page. */
 export function reviewPoints(
@@ -21,11 +26,10 @@ export function reviewPoints(
     takesText: () => false,
     load: () => undefined,
     update(_, state, input) {
-      if (input.type === 'tick-none') return { notice: 'Points without a tick stay in your review.' };
+      if (input.type === 'tick-none')
+        return { ...storeTicks(untickPoints(state, points)), notice: 'Points without a tick stay in your review.' };
       const point = input.type === 'choose' ? points[input.index] : undefined;
-      if (point === undefined) return undefined;
-      const written = togglePoint(state, point);
-      return { state: written, record: { ...EMPTY_EXERCISE_PROGRESS, written } };
+      return point === undefined ? undefined : storeTicks(togglePoint(state, point));
     },
     isFinished: () => true,
     view: ({ title, question }, written, device) => ({
