@@ -23,7 +23,7 @@ const majorityOf = (n: number): number => range(n + 1).find((size) => alwaysOver
 
 function smallestQuorum(text: string): string[] {
   const n = numberAfter(text, /N = (\d+)/);
-  const given = text.includes('a majority') ? majorityOf(n) : numberAfter(text, /[RW] = (\d+)/);
+  const given = numberAfter(text, /[RW] = (\d+)/);
   return [String(range(n + 1).find((size) => alwaysOverlap(n, given, size)))];
 }
 

@@ -1,4 +1,3 @@
-import { replicasRequired } from '../../../../protocols/quorum/consistency-levels.ts';
 import { numberForm } from '../answer-forms.ts';
 import type { Drill } from '../drill.ts';
 
@@ -25,16 +24,15 @@ export const smallestQuorum: Drill<QuorumCase> = {
   ],
   pose({ n, given, size }) {
     const [known, asked, letter] = given === 'W' ? ['write', 'read', 'R'] : ['read', 'write', 'W'];
-    const isMajority = size === replicasRequired('quorum', n);
     const rest = n - size;
     return {
       prompt:
-        `Each key has N = ${n} replicas, and a ${known} waits for ${isMajority ? 'a majority' : `${given} = ${size}`} of them. ` +
+        `Each key has N = ${n} replicas, and a ${known} waits for ${given} = ${size} of them. ` +
         `What is the smallest ${letter} for which every read reaches a replica that has the last acknowledged write?`,
       form: numberForm,
       answer: String(rest + 1),
       explanation:
-        `${isMajority ? `A majority of ${n} is ${size}. ` : ''}A ${known} that waits for ${size} of the ${n} replicas can leave out ${rest}, ` +
+        `A ${known} that waits for ${size} of the ${n} replicas can leave out ${rest}, ` +
         `so a ${asked} needs ${rest} + 1 = ${rest + 1} to be sure of sharing one with it. Then R + W = ${n + 1}, which is greater than N = ${n}.`,
     };
   },
