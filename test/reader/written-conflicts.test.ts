@@ -95,6 +95,24 @@ it('drops a corrected typo before any of three current answers, and says which f
   expect(fourth.message).toMatch(/replaces yours.*\nlast\n\nOnly three answers to "Reason".*dropped:\nother$/);
 });
 
+const threeRivals = (local: string) =>
+  ['otter', 'walrus'].map(wrote).reduce((so, other) => importInto(so, other).merged, wrote(local));
+
+it('keeps both rivals through edits of the answer that counts, and after one of them is chosen', () => {
+  const edited = submit(submit(threeRivals('heron'), 'heron.'), 'heron!');
+  expect(textsIn(edited)).toEqual(['heron!', 'otter', 'walrus']);
+  expect(textsIn(submit(submit(edited, 'walrus'), 'walrus.'))).toEqual(['walrus.', 'heron!', 'otter']);
+});
+
+it.each(['heron', 'zebra'])('keeps imported rivals if a window that has not seen them edits "%s"', (own) => {
+  let [stored, saved] = [threeRivals(own), wrote(own)];
+  for (const text of [`${own}.`, `${own}!`]) {
+    const current = submit(saved, text);
+    [stored, saved] = [mergeSession(stored, current, saved, 'writer'), current];
+    expect(textsIn(stored)).toEqual([text, 'otter', 'walrus']);
+  }
+});
+
 it('gives no answer the ticks of its rival, even if it is submitted again', () => {
   const { merged } = importInto(tick(wrote('walrus'), 'p'), tick(wrote('otter'), 'q'));
   expect(ticksIn(merged)).toEqual(['q']);
@@ -112,14 +130,15 @@ it('keeps the current answers of three places through any edits and imports, or 
   fc.assert(
     fc.property(fc.array(step, { maxLength: 25, size: 'max' }), (steps) => {
       const places = ['x', 'y', 'z'].map(wrote);
-      // The texts that someone has revised, or passed over by writing a new answer.
+      // The texts that someone has revised. An edit supersedes the answer that counts, and none of its rivals.
       const superseded = new Set();
       for (const [i, [who, action, n]] of steps.entries()) {
         const [local, other] = [places[who], places[n]];
         if (action === 'tick') places[who] = tick(local, POINTS[n]);
         if (action === 'write') {
-          for (const text of textsIn(local)) superseded.add(text);
+          superseded.add(textsIn(local)[0]);
           places[who] = submit(local, `${'amz'[n]}${i}.`);
+          for (const text of textsIn(local)) if (!superseded.has(text)) expect(textsIn(places[who])).toContain(text);
           expect(ticksIn(places[who])).toEqual(ticksIn(local));
         }
         if (action !== 'import') continue;
