@@ -116,7 +116,7 @@ test('a draft can be submitted after reading on, and Download names it until the
   await page.keyboard.press('Escape');
 
   await box(page).press('Meta+Enter');
-  await box(page).waitFor({ state: 'detached' });
+  await button(page, 'Update answer').waitFor();
   expect(await download()).toContain('Dear owner,\\n\\ntwo');
   expect(await dialog.getByRole('alert').count()).toBe(0);
 });
@@ -133,6 +133,27 @@ test.each([
   await page.reload();
   await box(page).waitFor();
   expect(await mainText(page)).not.toContain('Model answer');
+});
+
+test('a submitted answer can be updated after Continue, and typing goes to the next question', async () => {
+  const second = '~~~exercise\nkind: explain\nslug: how\ntitle: How\nquestion: How?\nmodel: So.\n~~~\n\n## Quiz';
+  const page = await openPage(`${await exportChapter(LESSON.replace('## Quiz', second))}#why`);
+  await box(page).fill('They meet.');
+  await button(page, 'Submit answer').click();
+  await button(page, 'Continue').click();
+  await page.getByText('The text after').filter({ visible: true }).waitFor();
+  await box(page).fill('They overlap.');
+  await button(page, 'Update answer').click();
+  await page.getByText('Other versions').click();
+  await page.getByRole('main').getByText('They meet.').waitFor();
+
+  await button(page, 'Continue to the exercise').press('Enter');
+  await button(page, 'Do this later').focus();
+  await page.keyboard.type('By a vote');
+  expect(await Promise.all((await box(page).all()).map((field) => field.inputValue()))).toEqual([
+    'They overlap.',
+    'By a vote',
+  ]);
 });
 
 test('the model answer has a button of its own', async () => {
