@@ -230,3 +230,36 @@ describe('plain terminals', () => {
     await term.waitForText('✓ ok  from p');
   });
 });
+
+describe.skipIf(lacksPosix).each(['xterm-256color', 'dumb'])('leaving with TERM=%s', (TERM) => {
+  const WARNING = 'your comments are not saved';
+
+  async function typed(...lines: string[]): Promise<TestTerminal> {
+    const term = startRepl({ env: { TERM }, cwd: home.path });
+    await term.waitForText('etcd 0 s> ');
+    term.send(`${lines.join('\r')}\rread last\r`);
+    await term.waitUntil((screen) => /ok .*last.*\netcd .*>/s.test(screen));
+    return term;
+  }
+
+  it.each([
+    ['Ctrl-D', ['# My talk'], keys.ctrl('d')],
+    ['quit', ['save talk.cap', 'set x 1 # first'], 'quit\r'],
+    ['Ctrl-D after a failed save', ['# My talk', 'save no/such/folder.cap'], keys.ctrl('d')],
+  ])('by %s asks once about an unsaved comment', async (_, lines, leave) => {
+    const term = await typed(...lines);
+    term.send(leave);
+    await term.waitForText(WARNING);
+    term.send('set y 2\r');
+    await term.waitUntil((screen) => /set y 2\n.*✓ ok/.test(screen));
+    term.send(leave);
+    expect((await term.waitForExit()).code).toBe(0);
+  });
+
+  it('does not ask after `save`, although commands have followed', async () => {
+    const term = await typed('# My talk', 'save talk.cap', 'set x "#1"');
+    term.send(keys.ctrl('d'));
+    expect((await term.waitForExit()).code).toBe(0);
+    expect(term.raw).not.toContain(WARNING);
+  });
+});

@@ -10,6 +10,7 @@ import {
 } from '../../commands/prompt/interpret.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { formatDuration } from '../../core/units.ts';
+import { parseCommentLine } from '../../lang/parse.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { CommandReply, SessionApi, SessionOptions } from '../../session/types.ts';
 import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
@@ -30,6 +31,11 @@ import { drawLivePicture, PICTURE_HELP } from './live-picture.ts';
 
 /** Commands that must still work when memory is nearly full. */
 const MEMORY_GUARD_EXEMPT: readonly string[] = ['save', 'quit'];
+
+const UNSAVED_COMMENTS = new Problem(
+  'your comments are not saved',
+  'type `save FILE` to keep the session as a script, or leave again to discard it',
+);
 
 /** The banner of a larger cluster gives the number of nodes instead of their names. */
 const MAX_NAMED_NODES = 26;
@@ -60,6 +66,8 @@ export class ReplDriver {
   private historyWarning: string | undefined;
   /** The guard of the running statement, which is cancelled if memory fills up. */
   private memory: MemoryGuard | undefined;
+  /** True if a comment was typed since the last `save`, or since leaving was last refused. */
+  private hasUnsavedComment = false;
   private readonly session: SessionApi;
   private readonly progress = new JobProgressMeter(process.stdout);
   private readonly observer: JobObserver;
@@ -133,6 +141,14 @@ export class ReplDriver {
     this.historyWarning = warning;
   }
 
+  /** Someone who types comments is writing a script, so their first attempt to leave without `save` is refused. */
+  confirmExit(isAtPrompt: boolean = false): boolean {
+    if (!this.hasUnsavedComment) return true;
+    this.hasUnsavedComment = false;
+    process.stderr.write(`${isAtPrompt ? '\n' : ''}${formatErrorMessage(UNSAVED_COMMENTS)}`);
+    return false;
+  }
+
   /** Makes a last attempt to save the command history, and reports what was lost. */
   close(): void {
     const failure = this.history.write();
@@ -160,6 +176,7 @@ export class ReplDriver {
     }
 
     this.session.recordComment(source);
+    if (isTyped && parseCommentLine(source) !== undefined) this.hasUnsavedComment = true;
     this.running = true;
     try {
       const replies: CommandReply[] = [];
@@ -167,7 +184,9 @@ export class ReplDriver {
         const reply = await this.runStatement(statement, source);
         if (reply === undefined) return false;
         if (reply.problem !== undefined) await this.reject(source, reply.problem, isTyped);
-        if (reply.quit === true) return true;
+        if (reply.quit === true) return this.confirmExit();
+        if (statement.verb === 'save' && reply.problem === undefined) this.hasUnsavedComment = false;
+        else if (isTyped && statement.comment !== undefined) this.hasUnsavedComment = true;
         replies.push(reply);
       }
       if (isTyped) await this.remindOfSettle(replies);

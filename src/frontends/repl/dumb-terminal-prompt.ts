@@ -1,12 +1,13 @@
+import { ReadStream } from 'node:tty';
 import { isProblem } from '../../core/problem.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { readLines } from '../io/line-splitter.ts';
 import { keyboardDecoder } from '../io/locale.ts';
 import type { ReplDriver } from './driver.ts';
 
-async function* keyboardAsUtf8(): AsyncGenerator<Uint8Array> {
+async function* keyboardAsUtf8(keyboard: ReadStream): AsyncGenerator<Uint8Array> {
   const toText = keyboardDecoder();
-  for await (const chunk of process.stdin) yield Buffer.from(toText(chunk));
+  for await (const chunk of keyboard) yield Buffer.from(toText(chunk));
 }
 
 /**
@@ -28,17 +29,20 @@ export async function runDumbTerminalPrompt(driver: ReplDriver): Promise<number>
   };
   process.on('SIGINT', interrupt);
   try {
-    showPrompt();
-    for await (const line of readLines(keyboardAsUtf8())) {
-      if (isProblem(line)) out.write(`${line}\n`);
-      else {
-        driver.saveHistory([line]);
-        if (await driver.runLine(line)) return EXIT_CODE.ok;
-      }
+    // Ctrl-D ends a stream, so reading on takes a new one.
+    for (let keyboard: ReadStream = process.stdin; ; keyboard = new ReadStream(0)) {
       showPrompt();
+      for await (const line of readLines(keyboardAsUtf8(keyboard))) {
+        if (isProblem(line)) out.write(`${line}\n`);
+        else {
+          driver.saveHistory([line]);
+          if (await driver.runLine(line)) return EXIT_CODE.ok;
+        }
+        showPrompt();
+      }
+      out.write('\n');
+      if (driver.confirmExit()) return EXIT_CODE.ok;
     }
-    out.write('\n');
-    return EXIT_CODE.ok;
   } finally {
     process.off('SIGINT', interrupt);
   }

@@ -192,7 +192,7 @@ export class InteractivePrompt {
       case 'end':
         // Edits that arrived together with this key have not been drawn yet.
         stdout.write(renderPromptRow(editor, this.driver.prompt, this.columns).text);
-        this.exit?.(EXIT_CODE.ok);
+        if (this.driver.confirmExit(true)) this.exit?.(EXIT_CODE.ok);
         return;
       case 'clear':
         stdout.write('\u001b[H\u001b[2J');
