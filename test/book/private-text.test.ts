@@ -272,6 +272,7 @@ describe('the mark of a note that readers would see', () => {
     ['talk.md', 'Run `read x <!-- note: SECRET --> and `read y`.', ['1:13']],
     ['talk.md', 'Text \\<!-- note: SECRET --> and more.', ['1:25']],
     ['talk.md', 'Text <!-- SECRET', ['1:6']],
+    ['talk.md', '<!-- note: a --> SECRET!-->', ['1:25']],
     ['talk.md', 'Text.\n[//]: # (SECRET)\n\n> Text.\n> [comment]: <> (SECRET)', ['2:1', '5:3']],
     ['talk.md', 'Text.\nNote:\nSECRET\n\n- a\n  NOTES: \n  SECRET', ['2:1', '6:3']],
     ['talk.md', '<aside class="notes">\nSECRET\n</aside>\n\n::: notes\nSECRET\n:::', ['1:1', '5:1']],
@@ -315,7 +316,7 @@ describe('the mark of a note that readers would see', () => {
 it.each([
   'layout: center\n# SECRET class: wide\ntransition: fade',
   '# SECRET\nlayout: center',
-  'layout: SECRET\n\nclass:\n- SECRET\n- wide\n',
+  'layout: SECRET\n\nclass:\n- SECRET\n- wide',
 ])("hides a slide's settings whole: %j", (settings) => {
   for (const before of ['Text.\n', '<div>Text.</div>', '- Text.\n']) {
     const text = `${before}\n---\n${settings}\n---\n\nMore.`;
@@ -331,6 +332,10 @@ it.each([
   '## Shown\nread: 5 ms\n',
   '\nread: Shown\n',
   'read: Shown\n\nMore text.\n',
+  'class: center, middle\n\n# Shown\n',
+  'class: center, middle\n\n# Shown\n## Below',
+  'pros:\n- Shown\n\ncons:\n- stale\n',
+  'leader: Shown\n\nfollower: copies\n',
 ])('takes the slide %j for no settings', (slide) => {
   expect(contentOf(`Text.\n\n---\n${slide}\n---\n\nMore.`)).toContain('Shown');
 });
@@ -362,7 +367,8 @@ it.each([
   [QUIZ.replace('title: Size', 'title:\u00a0The # of nodes'), [6]],
   ['~~~exercise\nkind: do\ngoal: expect ok  # a label\n~~~', [3]],
   ['~~~exercise\nkind: design\nincidents:\n  - goal: expect ok # c\n  - goal: expect ok #c\n~~~', []],
-  [QUIZ.replace('title: Size', 'title: Size  # c\n#c').replace('three?', 'three? # c'), []],
+  [QUIZ.replace('title: Size', 'title: Size  # c\n#c').replace('three?', 'three?  # c'), []],
+  [QUIZ.replace('three?', 'three? # of replicas is 3.'), [7]],
   [GUESS.replace(/choices:.*/, 'choices:\n  - value: old # c\n  - outcome: ok # c'), []],
   [ESSAY.replace('no quorum.', 'no vote #2.'), [8]],
   ['---\ntitle: Talk #2\nauthor: Ana #1\n---\nText.', [2]],

@@ -15,7 +15,7 @@ import { isTextField, yamlFieldsOf } from './surprises.ts';
 /** U+FDD1 is reserved for internal use, so no text has it. */
 const LABEL = /\ufdd1\d+\ufdd1/;
 const HTML_MARK =
-  /<!--(?!-?>)(?: *notes?:)?|(?<![!-])-{2,}>|<(?:aside|div)(?=\s[^<]*class=["']?(?:[\w -]* )?notes["'\s>])/;
+  /<!--(?!-?>)(?: *notes?:)?|(?<!<!|-)-{2,}>|<(?:aside|div)(?=\s[^<]*class=["']?(?:[\w -]* )?notes["'\s>])/;
 /** A link definition that serves as a comment, and the notes of reveal.js and Pandoc. */
 const LINE_MARK = /\[(?:\/\/|comment)\]: *(?:#|<>)|notes?:(?=\s*?$)|:{3,} *(?:\{[^{}\n]*\.)?notes(?![\w-])/;
 const QUOTES_AND_LISTS = /(?:[ \t>]|[-+*] |\d+[.)] )*/;
