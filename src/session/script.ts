@@ -39,6 +39,15 @@ export function formatUseCommand(setup: ClusterSetup): string {
   const words = ['use', setup.system.name, ...setup.nodes];
   const options: string[] = [];
   for (const [name, value] of Object.entries(setup.options)) options.push(`${name}=${formatValue(value)}`);
+  const net = formatNetwork(setup);
+  if (net !== '') options.push(`net=${formatValue(net)}`);
+  if (setup.cold) options.push('boot=cold');
+  else if (setup.leader !== NO_MACHINE && setup.leader !== 0) options.push(`leader=${setup.nodes[setup.leader]}`);
+  return [...words, ...options, `seed=${setup.seed}`].join(' ');
+}
+
+/** The value of `net=`. It is empty for the default. */
+export function formatNetwork(setup: Omit<ClusterSetup, 'seed'>): string {
   const distance = setup.sites.length > 0 ? setup.sites.map((site) => site.join(' ')).join(' | ') : setup.net;
   const net = [
     ...(distance === 'lan' ? [] : [distance]),
@@ -46,10 +55,7 @@ export function formatUseCommand(setup: ClusterSetup): string {
       ({ between: [a, b], roundTripUs }) => `${setup.nodes[a]}-${setup.nodes[b]} ${toMs(roundTripUs)}ms`,
     ),
   ];
-  if (net.length > 0) options.push(`net=${formatValue(net.join(', '))}`);
-  if (setup.cold) options.push('boot=cold');
-  else if (setup.leader !== NO_MACHINE && setup.leader !== 0) options.push(`leader=${setup.nodes[setup.leader]}`);
-  return [...words, ...options, `seed=${setup.seed}`].join(' ');
+  return net.join(', ');
 }
 
 export function formatSessionScript(setup: ClusterSetup, path: readonly TimelineEntry[]): string {
