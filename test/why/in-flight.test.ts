@@ -86,6 +86,13 @@ it.each([
   [`postgresql a b ${CRASH}; promote b; wait 1s`, 'without the write, which was still on its way'],
   [`postgresql a b ${CRASH}; wait 1s`, 'only because it had left a before `crash a`'],
   [`postgresql a b ${CRASH}; wait 1s; why 4 #`, 'The write reached b only because it had left a before `crash a`'],
+  [`postgresql a b ${CRASH}; promote b; wait 100ms`, 'without the write, which was still on its way'],
+  [`postgresql a b ${CRASH}; promote b; read x`, 'still on its way. The default'],
+  [
+    'postgresql a b; delay a -> b 2s; set x 1; crash a; wait 5s',
+    '`delay a -> b 2s` (command 2), only because it had left',
+  ],
+  ['postgresql a b; partition b; set x 1; wait 5s; pause a; heal; wait 10s', 'missed because of `partition b`'],
   [`kafka acks=1 ${CRASH}; wait 1m; read x@b`, 'reached b only because it had left a before `crash a`'],
   // A partition does stop a message in flight, and a write that has not left is stopped by its node's crash.
   ['postgresql net=wan; set x 1; partition b; wait 1s; read x@b', 'it was cut off from a by `partition b`'],

@@ -15,6 +15,7 @@ import {
   type Explanation,
   explainCommand,
   explainOperation,
+  findLateFaults,
   findSuspects,
   formatParagraph,
   type OperationToExplain,
@@ -193,8 +194,8 @@ function* findCauses(
   const isLost = writeLost === true || missedWrite?.isLost === true;
   const disabling = defaults.filter(({ disables }) => disables !== undefined).map(({ option }) => option);
   const isFailover = diagnosis.result.kind === 'stale' && diagnosis.result.absence.isFailover;
-  const suspects = findSuspects(diagnosis);
-  const observed = { result, suspects, missedWrite: missedWrite?.op, isLost, isFailover, disabling };
+  const [suspects, lateFaults] = [findSuspects(diagnosis), findLateFaults(diagnosis)];
+  const observed = { result, suspects, lateFaults, missedWrite: missedWrite?.op, isLost, isFailover, disabling };
   return yield* verifyCauses(session, observed, triesSettings);
 }
 

@@ -82,7 +82,9 @@ class CauseSearch {
     const commands = path.filter(
       (entry) => entry.n !== observed.result.n && isIntervention(session, entry) && !onlyPassedTime(entry, observed),
     );
-    const interventions = commands.map(({ n }): Factor => ({ commands: [n] }));
+    const interventions = commands
+      .filter(({ n }) => !observed.lateFaults.includes(n))
+      .map(({ n }): Factor => ({ commands: [n] }));
     const traced = interventions.filter((factor) => this.isTraced(factor));
     // Later commands go first, because they may depend on earlier ones, as `follow` does on `promote`.
     this.factors = [

@@ -51,7 +51,7 @@ export function findSuspects(diagnosis: Diagnosis): Commands {
 }
 
 /** For a stale read, the outages of other nodes that began when the write had left for the replicas that it asked. */
-function findLateFaults({ run, result }: Diagnosis): Commands {
+export function findLateFaults({ run, result }: Diagnosis): Commands {
   if (result.kind !== 'stale' || result.absence.kind !== 'missing') return [];
   const { life, copies } = result.absence;
   const isLate = (fault: Fault): boolean =>
