@@ -156,6 +156,14 @@ test('a submitted answer can be updated after Continue, and typing goes to the n
   ]);
 });
 
+test('a question that was left for later can be opened again, with its button for the model answer', async () => {
+  const page = await openQuestion();
+  await button(page, 'Do this later').click();
+  await button(page, 'Return to this exercise').click();
+  await button(page, 'Show the model answer').click();
+  await expect.poll(() => mainText(page)).toContain('Model answer: Any two');
+});
+
 test('the model answer has a button of its own', async () => {
   const page = await openQuestion();
   await button(page, 'Show the model answer').click();
