@@ -272,6 +272,7 @@ describe('the mark of a note that readers would see', () => {
     ['talk.md', 'Run `read x <!-- note: SECRET --> and `read y`.', ['1:13']],
     ['talk.md', 'Text \\<!-- note: SECRET --> and more.', ['1:25']],
     ['talk.md', 'Text <!-- SECRET', ['1:6']],
+    ['talk.md', '<!-- note:\n    Draw a --> b.\n\n    SECRET -->', ['4:12']],
     ['talk.md', '<!-- note: a --> SECRET!-->', ['1:25']],
     ['talk.md', 'Text.\n[//]: # (SECRET)\n\n> Text.\n> [comment]: <> (SECRET)', ['2:1', '5:3']],
     ['talk.md', 'Text.\nNote:\nSECRET\n\n- a\n  NOTES: \n  SECRET', ['2:1', '6:3']],
@@ -289,6 +290,8 @@ describe('the mark of a note that readers would see', () => {
   it.each([
     ['talk.md', 'Then a --> b. <!-- note: c -->\nAnd b --> c <!-- note: d --> too.\n\nAnd c --> d.'],
     ['talk.md', 'A **quorum** <!-- word --> sends a --> b, and `<!-- note:` starts a note, b --> c.'],
+    ['talk.md', '<!-- note: a -->\n\n    b -->\n\n<!-- note: a --> Text.\n\nCode:\n\n    b -->'],
+    ['talk.md', '~~~\n<!-- note: a --> b\n\n    c -->\n~~~'],
     ['talk.md', '- One <!-- note: c --> item\n- Then a --> b.'],
     ['talk.md', 'Note: a is down.\n\n### Notes:\n\n:::note\nText.\n:::\n\n<aside class="footnotes">A</aside>'],
     ['talk.md', '1. Write.\n2. ???\n3. Read.\n\n[//]: # (hidden)\n\n<!--\nNote:\n-->'],

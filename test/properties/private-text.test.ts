@@ -42,7 +42,7 @@ const SLOTS = {
   '⁵': words.map((text) => ` # ${text}`),
   /** The same, or a line of its own. */
   '⁶': words.chain((text) => fc.constantFrom(` # ${text}`, `\n# ${text}`)),
-  /** After YAML text that is no sentence, where a comment needs a wide gap. */
+  /** After YAML text that is a question or no sentence, where a comment needs a wide gap. */
   ⁿ: words.map((text) => `  # ${text}`),
   /** In a YAML string in single quotes. */
   '⁷': fc.constantFrom(" # SECRET ''SECRET''", ' # SECRET'),
@@ -55,7 +55,7 @@ const SLOTS = {
 };
 
 const exercise = (kind: string, fields: string): string =>
-  `~~~exercise\nkind: ${kind}⁶\nslug: exercise-N⁵\ntitle: Title²ⁿ\nquestion: What is \`<!-- code -->\`?⁵\n${fields}\n~~~`;
+  `~~~exercise\nkind: ${kind}⁶\nslug: exercise-N⁵\ntitle: Title²ⁿ\nquestion: What is \`<!-- code -->\`?ⁿ\n${fields}\n~~~`;
 const HELP = `hints:⁵
   - Count.²ⁿ
   - "Count\\nagain.²"⁵
@@ -96,7 +96,7 @@ const LESSON_PIECES = [
   'Slide.\n\n---\nlayout: center⁵\nclass: "a # b"⁵\n---\n\nText.',
   '### Aside² <!-- background -->\n\nOptional.¹\n\n<!-- /background -->',
   '~~~cap\nuse etcd⁰\nset x "<!-- value -->"⁰\n~~~',
-  `~~~guess\nask: What is N?⁶\nhint: Think.²\n${CHOICES}\n~~~\n\n~~~cap\nuse etcd; set x 1\n~~~`,
+  `~~~guess\nask: What is N?ⁿ\nhint: Think.²\n${CHOICES}\n~~~\n\n~~~cap\nuse etcd; set x 1\n~~~`,
   'Try it.\n\n~~~cap try\nuse etcd⁰\nset x 1 TALK\nread x TALK\nexpect 1⁰\n# hint: Write.²\n~~~',
   '~~~cap timeline\n# one | Fast.²\nuse cassandra; set x 1 level=one⁰\n# all | Slow.\nuse cassandra; set x 1 level=all\n~~~',
   exercise(

@@ -24,6 +24,10 @@ const NOTE = /(?=<)(?<![\s(]`+)(?:<!--[\s>#]*notes?:|(?<!\\)<!--(?!\s*(?:word|cl
 /** If text follows a note, its `-->` may be an arrow, and the intended end may be anywhere in that paragraph. */
 const NOTE_AND_REST = new RegExp(String.raw`${NOTE.source}(?:[ \t]*\S.*?(?=\n[ \t>#]*(?:\n|[-*|] )|$))?`, 'gis');
 
+/** A note that an arrow has ended early, up to a later `-->` that ends an indented line, and so would pass for code. */
+const NOTE_INTO_CODE =
+  /<!--\s*notes?:(?:(?!-->).)*-->[ \t]*\S(?:(?!<!--|^\S).)*?^(?: {4}|\t)(?:(?!<!--)[^\n])*?(?=-->[ \t]*$)/imsy;
+
 /** Matches a line end or any mark, including remark's `???`. `margin` precedes the Markdown of each line. */
 function markPattern(margin: string): RegExp {
   const lineMark = `(?=[[n:])(?<=^${margin}${QUOTES_AND_LISTS.source})(?:${LINE_MARK.source})`;
@@ -72,21 +76,26 @@ export function findVisibleNotes({ file }: Chapter, text: string, stripped: stri
   const withoutNotes = source.replace(NOTE_AND_REST, ({ length }) => ' '.repeat(length));
 
   const problems = new Map<string, Problem>();
-  let [line, lineOffset] = [1, 0];
+  const inIndentedCode: string[] = [];
+  let [line, lineOffset, lateEnd] = [1, 0, -1];
   const labelled = source.replace(markPattern(isScript ? '[ \\t]*#+ ?' : ''), (mark, offset: number) => {
     if (mark === '\n') [line, lineOffset] = [line + 1, offset + 1];
     const isArrowInSentence = withoutNotes[offset] === '-' && /^-+>[ \t]*\S/.test(source.slice(offset));
-    if (isArrowInSentence || !keptLines[line - 1]?.includes(mark)) return mark;
+    const isKept = keptLines[line - 1]?.includes(mark) === true;
+    NOTE_INTO_CODE.lastIndex = offset;
+    if (!isKept && NOTE_INTO_CODE.test(source)) lateEnd = NOTE_INTO_CODE.lastIndex;
+    if (isArrowInSentence || !isKept) return mark;
     const what = `this ${mark} may belong to a note that readers would see, so \`export\` refuses the lesson`;
     const remedy = `to hide a note, write ${note} of its own, with no other --> in it; to show the mark, write ${mark.replace(/[^a-z]/i, '\\$&')} or put it in backticks`;
     const [label, from] = [`\ufdd1${problems.size}\ufdd1`, offset - lineOffset];
     problems.set(label, new Problem(what, remedy, { file, line, from, to: from + mark.length }));
+    if (offset === lateEnd) inIndentedCode.push(label);
     // The label of a comment or a link definition goes inside it, so that it is hidden if they are.
     return mark.replace(/^(?:<!--.*|\[)?/, `$&${label}`);
   });
   if (problems.size === 0) return [];
 
   const shownText = (isScript ? listShownInScript : listShownInLesson)(labelled).join('');
-  const shown = new Set(shownText.match(new RegExp(LABEL, 'g')));
+  const shown = new Set([...(shownText.match(new RegExp(LABEL, 'g')) ?? []), ...inIndentedCode]);
   return [...problems].flatMap(([label, problem]) => (shown.has(label) ? problem : []));
 }
