@@ -319,6 +319,7 @@ describe('the mark of a note that readers would see', () => {
 it.each([
   'layout: center\n# SECRET class: wide\ntransition: fade',
   '# SECRET\nlayout: center',
+  'layout: center\n\n# class: SECRET',
   'layout: SECRET\n\nclass:\n- SECRET\n- wide',
 ])("hides a slide's settings whole: %j", (settings) => {
   for (const before of ['Text.\n', '<div>Text.</div>', '- Text.\n']) {
@@ -337,6 +338,7 @@ it.each([
   'read: Shown\n\nMore text.\n',
   'class: center, middle\n\n# Shown\n',
   'class: center, middle\n\n# Shown\n## Below',
+  'class: center, middle\n# Shown',
   'pros:\n- Shown\n\ncons:\n- stale\n',
   'leader: Shown\n\nfollower: copies\n',
 ])('takes the slide %j for no settings', (slide) => {
