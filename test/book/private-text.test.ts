@@ -339,6 +339,7 @@ it.each([
   'class: center, middle\n\n# Shown\n',
   'class: center, middle\n\n# Shown\n## Below',
   'class: center, middle\n# Shown',
+  'class: center\n\n# Shown\n## etcd: a store',
   'pros:\n- Shown\n\ncons:\n- stale\n',
   'leader: Shown\n\nfollower: copies\n',
 ])('takes the slide %j for no settings', (slide) => {
