@@ -160,7 +160,8 @@ test('a question that was left for later can be opened again, with its button fo
   const page = await openQuestion();
   await button(page, 'Do this later').click();
   await button(page, 'Return to this exercise').click();
-  await button(page, 'Show the model answer').click();
+  // A click would land on the same spot as the last, and so need Confirm.
+  await button(page, 'Show the model answer').press('Enter');
   await expect.poll(() => mainText(page)).toContain('Model answer: Any two');
 });
 
