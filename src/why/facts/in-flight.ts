@@ -1,5 +1,4 @@
 import type { MachineId } from '../../core/ids.ts';
-import { TRACE_FLUSH_DONE } from '../../sim/trace.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Fault } from './fault-timeline.ts';
 import { HELD, type WriteLife } from './write-life.ts';
@@ -89,8 +88,6 @@ function mayCarry(run: IndexedRun, life: WriteLife, message: number): boolean {
   return !trace.isLookup(message) && (trace.op(message) === life.write.op || message > handlerOfOrigin(run, life));
 }
 
-/** The handler that made the first copy. If that copy shows at the end of a flush, it is the one that began the flush. */
-function handlerOfOrigin({ whole: { index } }: IndexedRun, { origin }: WriteLife): number {
-  const row = origin?.row ?? 0;
-  return index.handlerOf(index.trace.kind(row) === TRACE_FLUSH_DONE ? index.trace.cause(row) : row);
+function handlerOfOrigin({ whole }: IndexedRun, { origin }: WriteLife): number {
+  return whole.index.handlerOf(origin?.row ?? 0);
 }
