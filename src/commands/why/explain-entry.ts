@@ -15,7 +15,6 @@ import {
   type Explanation,
   explainCommand,
   explainOperation,
-  findLateFaults,
   findSuspects,
   formatParagraph,
   type OperationToExplain,
@@ -194,7 +193,8 @@ function* findCauses(
   const isLost = writeLost === true || missedWrite?.isLost === true;
   const disabling = defaults.filter(({ disables }) => disables !== undefined).map(({ option }) => option);
   const isFailover = diagnosis.result.kind === 'stale' && diagnosis.result.absence.isFailover;
-  const [suspects, lateFaults] = [findSuspects(diagnosis), findLateFaults(diagnosis)];
+  const suspects = findSuspects(diagnosis);
+  const { lateFaults } = diagnosis;
   const observed = { result, suspects, lateFaults, missedWrite: missedWrite?.op, isLost, isFailover, disabling };
   return yield* verifyCauses(session, observed, triesSettings);
 }

@@ -2,8 +2,6 @@ import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { unreachable } from '../../core/unreachable.ts';
 import type { RuleFacts } from '../../sim/explanation-rules.ts';
 import { FIRST_ROW, NO_ROW, TRACE_FAULT, TRACE_FINISHED, TRACE_LOST, type TraceRow } from '../../sim/trace.ts';
-import type { Fault } from '../facts/fault-timeline.ts';
-import { mayHaveLeft } from '../facts/in-flight.ts';
 import {
   CLUSTER_EVENT_EFFECTS,
   findLostIncoming,
@@ -46,19 +44,8 @@ const RECENT_EVENTS = 4;
 
 /** The faults that the trace links to a result, most direct first. */
 export function findSuspects(diagnosis: Diagnosis): Commands {
-  const tooLate = findLateFaults(diagnosis);
-  return distinct([...findFaultsBehind(diagnosis), ...findNamedCauses(diagnosis)]).filter((n) => !tooLate.includes(n));
-}
-
-/** For a stale read, the outages of other nodes that began when the write had left for the replicas that it asked. */
-export function findLateFaults({ run, result }: Diagnosis): Commands {
-  if (result.kind !== 'stale' || result.absence.kind !== 'missing') return [];
-  const { life, copies } = result.absence;
-  const isLate = (fault: Fault): boolean =>
-    ['down', 'off', 'paused'].includes(fault.kind) &&
-    fault.row > (life.origin?.row ?? 0) &&
-    copies.every(({ node, row }) => !fault.nodes.includes(node) && mayHaveLeft(run, life, node, fault, row));
-  return run.faults.nodeFaults.filter(isLate).map(({ command }) => command);
+  const linked = distinct([...findFaultsBehind(diagnosis), ...findNamedCauses(diagnosis)]);
+  return linked.filter((command) => !diagnosis.lateFaults.includes(command));
 }
 
 /** The causes to report: those that replays have confirmed or, without replays, those that the nodes named. */
