@@ -235,7 +235,20 @@ export function withMissedWriteCause(run: IndexedRun, takeover: Clause, life: Wr
   return withObstacles(run, takeover, [], obstacles);
 }
 
-/** "it reached b only because it had left a before `crash a`". `write` is the subject. */
+/** "only because it had left a before `crash a`", if that is why these nodes have the write at `row`. */
+export function explainSurvival(
+  run: IndexedRun,
+  life: WriteLife,
+  nodes: readonly MachineId[],
+  row: number,
+): Clause | undefined {
+  const fault = findOutrunFault(run, life, nodes, row);
+  if (fault === undefined) return undefined;
+  const facts = { ops: [life.write.op], origin: fault.nodes, command: fault.command };
+  return clause('only because {ops?it|they} had left {origin:nodes} before {command:command}', facts);
+}
+
+/** Says that a write reached these nodes although its origin had stopped. `write` is the subject. */
 export function describeSurvivalInFlight(
   run: IndexedRun,
   life: WriteLife,
@@ -243,12 +256,10 @@ export function describeSurvivalInFlight(
   row: number,
   write: Clause,
 ): readonly Clause[] {
-  const fault = findOutrunFault(run, life, nodes, row);
-  if (fault === undefined) return [];
-  const template =
-    '{write:clause} reached {nodes:nodes} only because it had left {origin:nodes} before {command:command}';
-  const facts = { write, nodes, origin: fault.nodes, command: fault.command };
-  return [clause(template, facts, claimCopies(life, nodes, 'held', run.timeUs(row)))];
+  const reason = explainSurvival(run, life, nodes, row);
+  if (reason === undefined) return [];
+  const claim = claimCopies(life, nodes, 'held', run.timeUs(row));
+  return [clause('{write:clause} reached {nodes:nodes} {reason:clause}', { write, nodes, reason }, claim)];
 }
 
 /** Reports that a write took effect only under a later leader, which had it in its log. */
