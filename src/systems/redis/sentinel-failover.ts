@@ -37,6 +37,8 @@ import {
  */
 const ASK_PERIOD_US = 1_000_000;
 const REPORT_VALIDITY_US = 5 * ASK_PERIOD_US;
+/** A random delay of up to this keeps Sentinels from splitting the vote again (SENTINEL_MAX_DESYNC). */
+const MAX_DESYNC_US = 1_000_000;
 const ELECTION_TIMEOUT_US = 10_000_000;
 /** The time that the servers get to answer INFO before one is chosen, and that the chosen one gets to become master. */
 const INFO_WAIT_US = [100_000, 200_000] as const;
@@ -145,12 +147,14 @@ export function explainMissingFailover(env: SentinelEnv, state: SentinelState, e
 }
 
 /**
- * Allows the next attempt after twice failover-timeout. The timer stops the simulator from skipping
+ * Allows the next attempt after twice failover-timeout and a random delay. The timer stops the simulator from skipping
  * that moment as idle time.
  */
 function delayNextFailover(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
-  state.failoverStartUs = env.monotonicUs();
-  effects.timer(sentinelTimers.failoverRetry, 0, retryDelayUs(env) + 1, retryDelayUs(env) + ASK_PERIOD_US);
+  const desyncUs = effects.randomInt(0, MAX_DESYNC_US);
+  state.failoverStartUs = env.monotonicUs() + desyncUs;
+  const delayUs = desyncUs + retryDelayUs(env) + 1;
+  effects.timer(sentinelTimers.failoverRetry, 0, delayUs, delayUs);
 }
 
 function askPeersIfMasterDown(
