@@ -344,6 +344,8 @@ export class Call {
   readonly callerIncarnation: number;
   /** False if the callee cannot be listening in time (`CallTimeouts.slowToBoot`). */
   readonly canBeAccepted: boolean;
+  /** The incarnation of the callee when the call was opened, or -1 if it was down, so that no connection existed. */
+  readonly dialledIncarnation: number;
   /** The incarnation of the callee that accepted the call, or -1 until it is accepted. */
   calleeIncarnation = -1;
   /** Has one bit for each `Side`, which is set once that end has closed. */
@@ -376,6 +378,7 @@ export class Call {
     this.timeouts = timeouts;
     this.callerIncarnation = caller.incarnation;
     this.canBeAccepted = callee.up || timeouts?.slowToBoot !== true;
+    this.dialledIncarnation = callee.up ? callee.incarnation : -1;
   }
 
   get isAccepted(): boolean {
@@ -413,6 +416,7 @@ export class Call {
     return Object.assign(clone, {
       callerIncarnation: this.callerIncarnation,
       canBeAccepted: this.canBeAccepted,
+      dialledIncarnation: this.dialledIncarnation,
       calleeIncarnation: this.calleeIncarnation,
       lostUs: this.lostUs,
       partitioned: this.partitioned,

@@ -45,7 +45,7 @@ const RECOVERY_BASE_US = 20_000;
 const RECOVERY_PERCENT: readonly [percentFrom: number, percentTo: number] = [5, 40];
 const MAX_COUNTED_OUTAGE_US = 800_000;
 /** Linux gives a connection up after 15 retransmissions (tcp_retries2). */
-const GIVE_UP_US = 924_600_000;
+export const GIVE_UP_US = 924_600_000;
 
 /** The id of a channel between peers has room for this many machines, and this many kinds of process. */
 const MAX_MACHINES = 4096;
