@@ -132,8 +132,10 @@ function targetParser({
   return (statement) => {
     const { at, words } = statement;
     const [process] = words;
-    if (acceptsProcess === true && at !== undefined && process !== undefined && words.length === 1)
-      return { words: [at], process };
+    if (acceptsProcess === true && at !== undefined && process !== undefined && words.length === 1) {
+      const reader = new ArgumentReader(statement, usage[0]);
+      return reader.rejectOptions() ?? reader.rejectBackground() ?? { words: [at], process };
+    }
     const named = parseNodeList(statement);
     return isProblem(named) ? named : { words: named };
   };
