@@ -78,6 +78,7 @@ const LINKS = [
  */
 const BY_COMMAND: readonly (readonly [command: RegExp, rules: readonly SyntaxRewriteRule[]])[] = [
   [/^(?:cut|disconnect|heal|connect|delay|loss) /i, [...LINKS, ...NAMES, ...QUANTITIES]],
+  [/^(?:cut|disconnect) /i, [...SIDES, ...SETS]],
   [/^partition /i, [...SIDES, ...SETS, ...NAMES]],
   [/^(?:crash|powerloss|wipe|restart|pause|resume|expect +(?:not +)?leader) /i, [...SETS, ...NAMES, ...QUANTITIES]],
   [/^(?:wait|slow|skew|drift|check|config|hunt(?! +expect)) /i, [...NAMES, ...QUANTITIES]],

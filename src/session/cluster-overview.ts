@@ -159,7 +159,7 @@ function cutLinksOf(state: SessionState, sides: ClusterOverview['sides']): reado
 
 const meanRoundTripUs = ({ loUs, hiUs }: LatencyRange): number => loUs + hiUs;
 
-function sitesOf(state: SessionState): ClusterOverview['sites'] {
+export function sitesOf(state: SessionState): ClusterOverview['sites'] {
   const { siteOf } = state.world.network;
   if (siteOf === undefined) return [];
   return [...groupBy(state.nodes.keys(), (node) => siteOf.get(node)).values()].map((site) => ({

@@ -18,7 +18,8 @@ export const describeNetworkOption = (): readonly Block[] => [
     ['net=lan, the default, gives every link a round trip of about 1 ms, and net=wan about 80 ms.'],
     [
       'net="a b | c" names sites, written as for partition. Links within a site are as in lan, and links between ' +
-        'sites as in wan. Nodes that are not named form one more site, but supporting nodes join the largest. ' +
+        'sites as in wan. Nodes that are not named form one more site, but supporting nodes join the largest, ' +
+        'unless one of them is named. ' +
         'With dc= on Cassandra, net=wan makes the data centres the sites.',
     ],
     ['net="a-c 50ms" sets the round trip of one pair. It wins over the others, as in net="a b | c, a-c 200ms".'],
@@ -34,13 +35,13 @@ export function parseNetwork(
   const invalid = new Problem(`net cannot be "${clipInput(value.text)}"`, REMEDY, sourceSpanOf(value));
 
   const names = machineNamesOf(cluster);
-  let net: ClusterSetup['net'] = 'lan';
+  const kinds = new Set<ClusterSetup['net']>();
   const far: LongDistanceLink[] = [];
   // As in `partition a,b | c`, commas may also separate the nodes of a site.
   const siteParts: string[] = [];
   for (const part of value.text.split(',').map((words) => words.trim())) {
     const kind = part.toLowerCase();
-    if (kind === 'lan' || kind === 'wan') net = kind;
+    if (kind === 'lan' || kind === 'wan') kinds.add(kind);
     else if (!TIME_AFTER_PAIR.test(part)) siteParts.push(part);
     else {
       const link = parseLongDistanceLink(part, cluster.nodes);
@@ -49,8 +50,10 @@ export function parseNetwork(
       far.push(link);
     }
   }
-  if (siteParts.length === 0) return { net, sites: [], far };
-  if (!siteParts.some((part) => part.includes('|'))) return invalid;
+  if (siteParts.length > 0 && !siteParts.some((part) => part.includes('|'))) return invalid;
+  if (kinds.has('lan') && (kinds.has('wan') || siteParts.length > 0))
+    return new Problem('lan has no effect beside wan or a list of sites', 'leave it out', sourceSpanOf(value));
+  if (siteParts.length === 0) return { net: kinds.has('wan') ? 'wan' : 'lan', sites: [], far };
 
   const sites = parseSites({ ...value, text: siteParts.join(' ') }, names);
   return isProblem(sites) ? sites : { net: 'wan', sites, far };

@@ -23,6 +23,7 @@ const MIN_RUN_LENGTH = 3;
 /** Maximum number of node rows in a cluster map. Beyond it, each further side of a partition gets one. */
 const MAX_ROWS = 40;
 const CLIPPED_VALUE_WIDTH = 24;
+const MAX_NAMES_IN_SITE = 26;
 
 /** The cells of a row, from left to right. */
 interface MapRow {
@@ -46,14 +47,23 @@ function clusterHeader(overview: ClusterOverview): Line {
   ];
 }
 
-/** Draws the nodes, followed by the other faults and the clients' locations. */
+/** For example `sites: a b k1 k2 | c d k3`. */
+export function formatSites(sites: ClusterOverview['sites']): string {
+  const lists = sites.map(({ nodes }) =>
+    nodes.length <= MAX_NAMES_IN_SITE ? nodes.join(' ') : `${nodes.slice(0, 3).join(' ')} and ${nodes.length - 3} more`,
+  );
+  return `sites: ${lists.join(' | ')}`;
+}
+
+/** Draws the nodes, followed by their sites, the other faults and the clients' locations. */
 export function drawClusterMap(overview: ClusterOverview, width: number): readonly Line[] {
   const model = buildStageModel(overview, { complete: true });
-  const { partitionCause: cause, otherFaults } = overview;
+  const { partitionCause: cause, otherFaults, sites } = overview;
   const partition = cause === undefined ? 'partition' : `${cause.text} (command ${cause.command})`;
   return [
     clusterHeader(overview),
     ...(processColumns(model, partition, width) ?? nodeRows(model, partition, width)),
+    ...(sites.length === 0 ? [] : wrapLine(['  ', styled(formatSites(sites), 'dim')], width, 2)),
     ...otherFaults.map(
       ({ text, command }): Line => ['  ', styled(text, 'fault'), styled(`  command ${command}`, 'dim')],
     ),
