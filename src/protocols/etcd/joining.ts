@@ -19,8 +19,9 @@ import {
 const VERSION: EtcdMessage = { kind: 'ping' };
 const DOWNGRADE: EtcdMessage = { kind: 'range', key: DOWNGRADE_KEY, serializable: false, timeoutUs: 0, repeats: false };
 
-export function startJoinCheck(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
-  const peers = env.peers.filter((peer) => peer !== env.self);
+/** `members` is `--initial-cluster`, which leaves out former members. */
+export function startJoinCheck(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, members = env.peers): void {
+  const peers = members.filter((peer) => peer !== env.self);
   // In a healthy cluster, the checks end before an operator could cause a fault, so they are skipped.
   if (peers.length > 1 && env.areHealthy(peers)) {
     openPeerStreams(env, memory, effects);

@@ -14,7 +14,7 @@ import { readLog } from '../../protocols/raft/trace.ts';
 import type { RaftEntry, RaftLog, RaftRecord, RaftState } from '../../protocols/raft/types.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
-import { inspectRaftElection, raftFingerprintOf, snapshotRaftLog } from '../helpers.ts';
+import { formatNodeList, inspectRaftElection, raftFingerprintOf, snapshotRaftLog } from '../helpers.ts';
 import type { KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
 
 /**
@@ -44,6 +44,7 @@ function inspectMemory(memory: EtcdState, disk: Disk<unknown>, filter: KeyFilter
       ['term', String(raft.term)],
       ['rev', String(store.rev)],
     ],
+    members: raft.voters,
     entries: [...storedValues(keys), ...unappliedWrites(memory, disk)],
     internals: { topic: 'term', lines: [describeTerm(raft)] },
     logTopic: 'log',
@@ -58,6 +59,8 @@ function inspectMemory(memory: EtcdState, disk: Disk<unknown>, filter: KeyFilter
     ...(raft.role === 'leader' ? { leaderTerm: raft.term } : {}),
     // After `force-new-cluster`, a sole member commits whatever the old cluster does.
     ...(quorum === 1 ? { commitQuorum: { need: 0, of: [] } } : {}),
+    // The old members are still drawn, and nothing else says that they no longer count.
+    ...(store.recovery === undefined ? {} : { note: `members: ${formatNodeList(raft.voters)}` }),
     ...(isCampaigning(raft) ? { note: describeCampaign(raft, quorum) } : {}),
   };
 }
