@@ -123,6 +123,8 @@ export const partitionReplica: Process<ReplicaState, RaftRecord, DdbMessage, Ddb
       return;
     }
     effects.timer(replicaTimers.tick, 0, env.config.tickUs, env.config.tickUs);
+    // Nothing flushes the commit index, but applied items reach the disk in the background.
+    if (env.disk.durable >= state.raft.syncAt) env.disk.syncInBackground();
     tickRaft(env, state.raft, effects);
     requestLease(env, state, effects);
     processReady(env, state, effects);
