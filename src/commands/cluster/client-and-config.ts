@@ -11,7 +11,7 @@ import {
   synchronousCommand,
 } from '../../session/command.ts';
 import { findOptionSpec, formatSetting, parseSystemOptions, visibleOptionsOf } from '../../session/options.ts';
-import { buildSystemConfig } from '../../session/state.ts';
+import { buildSystemConfig, type SessionState } from '../../session/state.ts';
 import { setConfig } from '../../sim/faults.ts';
 import type { OptionSpec, Options, System } from '../../systems/index.ts';
 import { textBlock } from '../../view/block.ts';
@@ -198,8 +198,7 @@ function stageSettings(context: CommandContext, changes: Options, mode: 'stage' 
 
 /** `global` shows the cluster's values, and `show` those that apply to the client. */
 function showSettings(context: CommandContext, defaults: Options, mode: 'show' | 'global'): CommandResult | Problem {
-  const { system, options } = context.state;
-  const clusterValues = { ...defaults, ...impliedDefaults(system, options), ...options };
+  const clusterValues = { ...defaults, ...impliedDefaults(context.state), ...context.state.options };
   if (mode === 'global') return reportSettings(defaults, clusterValues);
 
   const client = context.resolveClient();
@@ -214,10 +213,10 @@ function reportSettings(named: Options, values: Options, suffix: string = ''): C
 }
 
 /** The defaults that depend on the other settings. */
-function impliedDefaults({ options }: System, settings: Options): Options {
+function impliedDefaults({ system, options, world }: SessionState): Options {
   return Object.fromEntries(
-    options.flatMap(({ name, impliedDefault }) =>
-      impliedDefault === undefined ? [] : [[name, impliedDefault(settings)]],
+    system.options.flatMap(({ name, impliedDefault }) =>
+      impliedDefault === undefined ? [] : [[name, impliedDefault(options, world.config as object)]],
     ),
   );
 }
@@ -233,8 +232,9 @@ function applySettings(context: CommandContext, changes: Options): CommandResult
     setConfig(state.world, next, context.n);
   }
 
+  const values = { ...impliedDefaults(state), ...options };
   const shown = visibleOptionsOf(state.system, 'config').map(
-    (spec) => `${spec.name}=${options[spec.name] ?? spec.default ?? ''}`,
+    (spec) => `${spec.name}=${values[spec.name] ?? spec.default ?? ''}`,
   );
   const text =
     shown.length === 0

@@ -3,6 +3,7 @@ import { clipInput } from '../../core/text.ts';
 import { parseLine } from '../../lang/parse.ts';
 import { originalTextOf, type Statement, type WordToken } from '../../lang/statement.ts';
 import type { System, ToolTarget } from '../../systems/system.ts';
+import type { ResultRecord } from '../../view/view-model.ts';
 import { inspectNode } from '../cluster-overview.ts';
 import type { ResolvedStatement } from '../command.ts';
 import type { SessionClient, SessionState } from '../state.ts';
@@ -97,7 +98,7 @@ function resolveOrTranslate(
     ...resolved,
     written: originalText,
     impliedOptions: translation.impliedOptions,
-    tool: { typed, node, note: form.note, endpoints, check },
+    tool: { typed, node, note: form.note, successNote: form.successNote, endpoints, check },
   };
 }
 
@@ -280,6 +281,13 @@ export function checkToolNode({ tool, place }: Statement, state: SessionState): 
       place,
     );
   return tool.check()?.withSpan(place);
+}
+
+/** The notes of the tool's form that apply to a command with this outcome. */
+export function toolNoteOf({ tool }: Statement, outcome: ResultRecord['outcome']): string | undefined {
+  const hasSucceeded = outcome === 'ok' || outcome === 'done';
+  if (tool?.successNote === undefined || !hasSucceeded) return tool?.note;
+  return [tool.successNote, tool.note].join(' ').trim();
 }
 
 function namesEveryServer(endpoints: readonly string[], { servers }: SessionState): boolean {

@@ -85,7 +85,7 @@ export const tools: readonly Tool[] = [
       {
         typed: 'member add <name>',
         runs: 'member add <name> @<host> driver=etcdctl',
-        note: 'This also starts the new member.',
+        successNote: 'This also starts the new member.',
       },
       {
         typed: 'member remove <name>',

@@ -97,7 +97,7 @@ export const tools: readonly Tool[] = [
       {
         typed: 'create -e <key> <value>',
         runs: 'create <key> <value> @<host> ephemeral=true',
-        note: "The znode lasts as long as this client's session.",
+        successNote: "The znode lasts as long as this client's session.",
         check: checkEphemeral,
       },
       { typed: 'create -s ...', nearest: 'lock KEY, which uses sequential znodes' },
