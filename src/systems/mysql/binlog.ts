@@ -6,6 +6,7 @@ import { rules } from './rules.ts';
 import type {
   BinlogTransaction,
   ErrantTransaction,
+  Gtid,
   MysqlConfig,
   MysqlEffects,
   MysqlEnv,
@@ -66,7 +67,13 @@ export const binlog = new LogShipping<BinlogTransaction, MysqlState, MysqlConfig
   },
   isReplayPaused: (state) => state.sqlStopped || findConflictingEvent(state) !== undefined,
   onTruncated: keepAsErrant,
+  describeHistory: listGtids,
 });
+
+/** The transactions that a server has executed or received. */
+export function listGtids({ log, errants }: MysqlState): readonly Gtid[] {
+  return [...log.items, ...errants].map(({ change }) => change.gtid);
+}
 
 type Commit = Pick<ErrantTransaction, 'op' | 'change'>;
 
@@ -187,6 +194,7 @@ export function recoverState(
     ioStopped: false,
     sqlStopped: false,
     applyError: undefined,
+    sourceError: undefined,
     clones: new Map(),
     confirmedStream: NO_OP,
     failedConnects: 0,

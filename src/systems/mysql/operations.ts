@@ -75,9 +75,12 @@ export const operations: readonly OperationSpec[] = [
     wording: promoteResultWording,
     kind: 'admin',
     params: ['node'],
-    help: 'promote a replica to source (STOP REPLICA; RESET REPLICA ALL); the old source is not stopped',
+    help: 'let a replica apply its relay log, then promote it to source (STOP REPLICA; RESET REPLICA ALL); the old source is not stopped',
     example: 'promote b',
-    buildRequest: requestBuilder(() => ({ kind: 'promote' })),
+    buildRequest: requestBuilder(({ options }) => ({
+      kind: 'promote',
+      discardsRelayLog: options['relay_log'] === 'discard',
+    })),
     hunt: true,
   },
   {

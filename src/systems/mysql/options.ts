@@ -85,6 +85,13 @@ export const options: readonly OptionSpec[] = [
     help: 'transaction isolation level',
   },
   {
+    name: 'relay_log',
+    on: ['promote'],
+    values: ['apply', 'discard'],
+    default: 'apply',
+    help: 'what becomes of transactions that are received but not yet applied: a running SQL thread first applies them, or they are lost, as when STOP REPLICA does not wait for it',
+  },
+  {
     name: 'timeout',
     on: [
       'use',

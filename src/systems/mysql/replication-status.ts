@@ -35,6 +35,7 @@ export function replicaStatus(state: MysqlState, { names, retryCount }: MysqlCon
     fields['Last_IO_Error'] =
       `Error ${action} to source 'repl@${sourceName}:3306'. This was attempt ${state.failedConnects}/${retryCount}, with a delay of 60 seconds between attempts.`;
   }
+  if (state.sourceError !== undefined) fields['Last_IO_Error'] = state.sourceError;
   if (state.applyError !== undefined) {
     const { gtid } = state.applyError;
     // The real text also gives a binlog file and offset.

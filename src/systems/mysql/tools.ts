@@ -147,15 +147,22 @@ function withOldSpelling(form: ToolForm): readonly ToolForm[] {
   return [form, { ...form, typed, note }];
 }
 
+const WRITABLE_NOTE = 'This also makes the node writable.';
+const STARTED_NOTE = 'This also starts replication.';
+
 const REPLICA_FORMS: readonly ToolForm[] = [
   { typed: 'SHOW REPLICA STATUS', runs: 'replica_status <node>' },
   { typed: 'START REPLICA [<thread>]', runs: 'start_replica <node> <thread>', check: checkThread },
   { typed: 'STOP REPLICA [<thread>]', runs: 'stop_replica <node> <thread>', check: checkThread },
-  { typed: 'STOP REPLICA; RESET REPLICA ALL', runs: 'promote <node>', note: 'This also makes the node writable.' },
+  {
+    typed: 'STOP REPLICA; RESET REPLICA ALL',
+    runs: 'promote <node> relay_log=discard',
+    successNote: WRITABLE_NOTE,
+  },
   {
     typed: 'RESET REPLICA ALL',
     runs: 'promote <node>',
-    note: 'This also makes the node writable.',
+    successNote: WRITABLE_NOTE,
     check: (target) => checkStopped(target, ['IO', 'SQL']),
   },
 ];
@@ -188,13 +195,14 @@ export const tools: readonly Tool[] = [
         typed:
           'CHANGE REPLICATION SOURCE TO SOURCE_HOST = <source> [, SOURCE_PORT = <port>] [, SOURCE_USER = <user>] [, SOURCE_PASSWORD = <password>] [, SOURCE_AUTO_POSITION = <n>]',
         runs: 'follow <node> <source>',
-        note: 'This also starts replication.',
+        successNote: STARTED_NOTE,
         check: checkChangeSource,
       },
       {
         typed: 'CHANGE MASTER TO MASTER_HOST = <source> [, MASTER_AUTO_POSITION = <n>]',
         runs: 'follow <node> <source>',
-        note: `This also starts replication. ${OLD_SPELLING}: write CHANGE REPLICATION SOURCE TO.`,
+        successNote: STARTED_NOTE,
+        note: `${OLD_SPELLING}: write CHANGE REPLICATION SOURCE TO.`,
         check: checkChangeSource,
       },
       { typed: 'SET GLOBAL|PERSIST <name> = DEFAULT', nearest: 'SET GLOBAL <name> = VALUE' },

@@ -84,7 +84,7 @@ export type AdminCommand = {
   /** The number of the user's command, for explanations. */
   readonly issuedBy?: OpId;
 } & (
-  | { readonly kind: 'promote' }
+  | { readonly kind: 'promote'; readonly discardsRelayLog: boolean }
   | { readonly kind: 'status' }
   | { readonly kind: 'replica'; readonly source: MachineId }
   | { readonly kind: 'clone'; readonly source: MachineId }
@@ -139,6 +139,8 @@ export interface MysqlState extends LogShippingState<BinlogTransaction>, SqlStat
   sqlStopped: boolean;
   /** The error that stopped the SQL thread. It remains until that thread is started again. */
   applyError: { readonly gtid: Gtid; readonly message: string } | undefined;
+  /** The error with which the source refused the I/O thread. It remains until that thread is started again. */
+  sourceError: string | undefined;
   /** The clones in progress, by their call to the donor. `call` is the client's. */
   readonly clones: Map<OpId, { readonly call: OpId; readonly donor: MachineId }>;
   /** The last connection on which the source responded since the I/O thread started. */
