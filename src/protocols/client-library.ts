@@ -146,6 +146,8 @@ export interface ClientDialect<Q, A, C, S> {
    * request.
    */
   readonly directory?: RoutingDirectory<Q, C, S>;
+  /** The servers that a client at `home` tries before any other, such as those of its data centre. */
+  localServers?(home: MachineId, config: C): readonly MachineId[];
   /** The error message for a closed connection or a client timeout. */
   errorText(reason: CloseReason | 'clientTimeout', request: Q): string;
   /**
@@ -214,6 +216,11 @@ function findAwaitedServer(pending: PendingRequest<unknown, unknown>, call: OpId
 function wasConnected(reason: CloseReason): boolean {
   return reason !== 'refused' && reason !== 'unreachable';
 }
+
+const rotate = <T>(items: readonly T[], start: number): readonly T[] => [
+  ...items.slice(start),
+  ...items.slice(0, start),
+];
 
 type ClientEnv<C> = Env<never, C>;
 type ClientEffects<Q> = Effects<ClientInvocation<Q> | Outcome>;
@@ -454,10 +461,11 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     const servers = env.machinesRunning(pending.directoryProcess ?? this.serverProcess(env, pending));
     if (pending.pinned || pending.found || pending.refusals >= servers.length) return undefined;
 
-    // Go round the list, starting after the current server and ending with it.
-    const start = servers.indexOf(pending.at) + 1;
-    const inTurn = [...servers.slice(start), ...servers.slice(0, start)];
-    return inTurn.find((server) => !memory.unresponsive.includes(server));
+    const local = this.dialect.localServers?.(pending.home, env.config) ?? servers;
+    const fromHome = rotate(servers, Math.max(0, servers.indexOf(pending.home)));
+    const plan = fromHome.toSorted((a, b) => Number(local.includes(b)) - Number(local.includes(a)));
+    // Go round the plan, starting after the current server and ending with it.
+    return rotate(plan, plan.indexOf(pending.at) + 1).find((server) => !memory.unresponsive.includes(server));
   }
 
   private serverProcess({ config }: ClientEnv<C>, { request }: PendingRequest<Q, S>): string {

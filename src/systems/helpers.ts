@@ -16,7 +16,7 @@ import type { RaftConfig, RaftEntry, RaftState } from '../protocols/raft/types.t
 import type { Disk } from '../sim/disk.ts';
 import type { Machine, ProcessInstance } from '../sim/entities.ts';
 import type { ExplanationRule } from '../sim/explanation-rules.ts';
-import type { Outcome, Value } from '../sim/process.ts';
+import type { Env, Outcome, Value } from '../sim/process.ts';
 import type { TracedReason } from '../sim/trace.ts';
 import type {
   AlternativeCommand,
@@ -202,6 +202,26 @@ export function probeManualFailover(
 export function followersOf(leader: Machine, all: readonly Machine[], probe: LeaderProbe): readonly MachineId[] {
   const others = all.filter(({ self, up }) => up && self !== leader.self);
   return others.filter((other) => probe.upstream?.(other)?.source === leader.self).map(({ self }) => self);
+}
+
+/** The part of a handler's environment that a failure detector reads. */
+export type DetectorEnv<C> = Pick<Env<unknown, C>, 'self' | 'config' | 'monotonicUs' | 'activeUs' | 'connected'>;
+
+/** Lets `inspect` ask a process's failure detector. It cannot see the network, so a crash always resets a connection. */
+export function createDetectorEnv<C>(
+  machine: Machine,
+  process: string,
+  config: C,
+  all: readonly Machine[],
+  nowUs: number,
+): DetectorEnv<C> {
+  return {
+    self: machine.self,
+    config,
+    monotonicUs: () => machine.monotonicUs(nowUs),
+    activeUs: () => machine.monotonicUs(nowUs) - machine.skippedUs,
+    connected: (peer) => all[peer]?.power === false || all[peer]?.process(process).up === true,
+  };
 }
 
 /** The peers that a failure detector has marked down. `downSinceUs` is -1 for the others. */

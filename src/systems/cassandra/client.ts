@@ -57,6 +57,7 @@ export const cassandraClient = createClientLibrary<CassandraRequest, QueryResult
   timeoutUs: (request) => request.timeoutUs,
   // The driver does not retry statements unless the application marks them idempotent.
   isRetryable: () => false,
+  localServers: (home, { ring }) => ring.dataCentres[ring.dataCentreOf(home)] ?? [],
   errorText: (reason, { kind }) => (isAdmin(kind) ? NODETOOL_ERRORS : CONNECTION_ERRORS)[reason],
 
   message(operation, env, sessions) {

@@ -1,4 +1,5 @@
 import { isProblem, Problem } from '../../core/problem.ts';
+import { formatCount } from '../../core/text.ts';
 import { parseDuration, US_PER_S } from '../../core/units.ts';
 import type { OptionSpec, Options } from '../system.ts';
 import { CONSISTENCY_LEVELS } from './consistency-levels.ts';
@@ -11,6 +12,7 @@ import { dataCentreName, NetworkTopology, parseDataCentres } from './topology.ts
 export interface CassandraConfig {
   readonly names: readonly string[];
   readonly ring: NetworkTopology;
+  readonly hasDefaultRf: boolean;
   readonly commitlogSync: 'periodic' | 'batch';
   readonly readRepair: 'BLOCKING' | 'NONE';
   readonly speculativeRetry: '99p' | 'ALWAYS' | 'NONE';
@@ -23,6 +25,8 @@ export interface CassandraConfig {
   readonly counterTimeoutUs: number;
   readonly casContentionUs: number;
 }
+
+const DEFAULT_RF = 3;
 
 const CLUSTER_COMMANDS: OptionSpec['on'] = ['use', 'config'];
 
@@ -70,7 +74,8 @@ export const options: readonly OptionSpec[] = [
     on: CLUSTER_COMMANDS,
     values: 'integer',
     range: [1, 1000],
-    help: 'replication factor: replicas of each key in each data centre; default min(3, nodes)',
+    impliedDefault: (_settings, config) => String((config as CassandraConfig).ring.localRf),
+    help: 'replication factor: replicas of each key in each data centre; default 3, or the size of the smallest data centre if that is less',
   },
   {
     name: 'dc',
@@ -181,6 +186,7 @@ export function configure(settings: Options, names: readonly string[]): Cassandr
   return {
     names,
     ring,
+    hasDefaultRf: settings['rf'] === undefined,
     commitlogSync: settings['commitlog_sync'] === 'batch' ? 'batch' : 'periodic',
     readRepair: settings['read_repair'] === 'NONE' ? 'NONE' : 'BLOCKING',
     speculativeRetry: retry === 'NONE' || retry === 'ALWAYS' ? retry : '99p',
@@ -201,13 +207,23 @@ function buildRing(settings: Options, names: readonly string[]): NetworkTopology
   if (isProblem(dataCentres)) return dataCentres;
   const smallest = dataCentres.reduce((a, b) => (b.length < a.length ? b : a));
   const size = smallest.length;
-  const rf = settings['rf'] === undefined ? Math.min(3, size) : Number(settings['rf']);
+  const rf = settings['rf'] === undefined ? Math.min(DEFAULT_RF, size) : Number(settings['rf']);
   if (rf > size) {
     const place = dataCentres.length === 1 ? 'the cluster' : dataCentreName(dataCentres.indexOf(smallest));
     const addNodes = dataCentres.length === 1 ? `start the cluster with nodes=${rf}, or ` : '';
     return new Problem(`rf=${rf} needs ${rf} nodes, but ${place} has ${size}`, `${addNodes}choose rf=${size} or less`);
   }
   return new NetworkTopology(dataCentres, rf);
+}
+
+/** Says so if one of several data centres is too small for the usual replication factor. */
+export function describeLoweredRf({
+  ring: { dataCentres, localRf },
+  hasDefaultRf,
+}: CassandraConfig): string | undefined {
+  if (!hasDefaultRf || dataCentres.length === 1 || localRf === DEFAULT_RF) return undefined;
+  const smallest = dataCentres.findIndex((nodes) => nodes.length === localRf);
+  return `rf=${localRf}, because ${dataCentreName(smallest)} has only ${formatCount(localRf, 'node')}`;
 }
 
 const DURATION_OPTIONS = [

@@ -6,9 +6,11 @@ import { upstreamOf } from '../../protocols/log-shipping/types.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { Outcome } from '../../sim/process.ts';
 import type { TracedReason } from '../../sim/trace.ts';
+import { createDetectorEnv } from '../helpers.ts';
 import type { ElectionState, KeyFilter, LeaderProbe, NodeState, ProbedReason } from '../system.ts';
 import { oplogShipping, readRollbackFile, recoverMember } from './oplog.ts';
 import { rules } from './rules.ts';
+import { isPeerUp } from './topology.ts';
 import {
   type MemberState,
   type MongoConfig,
@@ -25,7 +27,7 @@ const runningMember = (machine: Machine): MemberState | undefined =>
 export function inspect(
   machine: Machine,
   config: object,
-  _all: readonly Machine[],
+  all: readonly Machine[],
   nowUs: number,
   filter: KeyFilter,
 ): NodeState {
@@ -42,7 +44,12 @@ export function inspect(
     ['oplog entries', String(log.length)],
     ['majority commit point', commit === 0 ? 'unknown' : String(commit)],
   ];
-  if (role === 'secondary') details.push(['sync source', source === NO_MACHINE ? 'none' : nodeReference(source)]);
+  const env = createDetectorEnv(machine, 'mongod', config as MongoConfig, all, nowUs);
+  const hasSource = source !== NO_MACHINE && isPeerUp(env, member, source);
+  if (role === 'secondary') details.push(['sync source', hasSource ? nodeReference(source) : 'none']);
+  const unreachable = role === 'down' ? [] : all.filter(({ self }) => !isPeerUp(env, member, self));
+  if (unreachable.length > 0)
+    details.push(['not reachable/healthy', unreachable.map(({ self }) => nodeReference(self)).join(' ')]);
   for (const [key, value] of documents) details.push([`key ${key}`, String(value)]);
   if (rolledBack.length > 0) details.push(['rollback/…/removed.….bson', rolledBack.join(', ')]);
 

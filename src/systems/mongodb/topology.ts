@@ -1,10 +1,12 @@
 import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
+import type { DetectorEnv } from '../helpers.ts';
 import { oplogShipping, opTime } from './oplog.ts';
 import {
   HEARTBEAT_INTERVAL_US,
   type Heartbeat,
   isOpTimeBefore,
   type MemberState,
+  type MongoConfig,
   type MongoEffects,
   type MongoEnv,
   type Topology,
@@ -18,11 +20,15 @@ import {
 export const isPrimaryOrElected = ({ role }: MemberState | Heartbeat): boolean =>
   role === 'primary' || role === 'elected';
 
-export function timeSinceContactUs(env: MongoEnv, { lastContactUs }: MemberState, peer: MachineId): number {
+export function timeSinceContactUs(
+  env: DetectorEnv<MongoConfig>,
+  { lastContactUs }: MemberState,
+  peer: MachineId,
+): number {
   return peer === env.self ? 0 : env.activeUs() - (lastContactUs[peer] ?? Number.NEGATIVE_INFINITY);
 }
 
-export function isPeerUp(env: MongoEnv, member: MemberState, peer: MachineId): boolean {
+export function isPeerUp(env: DetectorEnv<MongoConfig>, member: MemberState, peer: MachineId): boolean {
   return timeSinceContactUs(env, member, peer) < env.config.electionTimeoutUs && env.connected(peer);
 }
 

@@ -1,6 +1,7 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { majoritySize } from '../../core/majority.ts';
 import { US_PER_S } from '../../core/units.ts';
+import type { DetectorEnv } from '../helpers.ts';
 import { keyHashSlot, SHARD_COUNT, shardForKey, shardOfNode } from './hash-slots.ts';
 import { PING_PERIOD_US } from './replication.ts';
 import { setReplicationSource } from './role-changes.ts';
@@ -9,6 +10,7 @@ import {
   type ClusterBusMessage,
   type ClusterState,
   REDIS_CONF_FILE,
+  type RedisConfig,
   type RedisEffects,
   type RedisEnv,
   type RedisState,
@@ -28,6 +30,8 @@ import {
 // FAIL mark is cleared if that master is back. `peers` has each other node's last gossip, in which `silent` lists the
 // nodes that it suspects. Contact is timed by `activeUs`, which leaves out skipped idle time; other deadlines use
 // `monotonicUs`.
+
+type ClusterEnv = DetectorEnv<RedisConfig>;
 
 const NODES_CONF = 'nodes.conf';
 export const MAJORITY = majoritySize(SHARD_COUNT);
@@ -70,15 +74,15 @@ const masterOf = (cluster: ClusterState, node: MachineId): MachineId => shardMas
  * PFAIL: the oldest unanswered PING is older than cluster-node-timeout. Gossip is sent every second, so that PING
  * counts as sent a second after the last contact. A node never suspects itself.
  */
-function isSuspected(env: RedisEnv, { peers }: ClusterState, node: MachineId): boolean {
+function isSuspected(env: ClusterEnv, { peers }: ClusterState, node: MachineId): boolean {
   const peer = peers.get(node);
   return peer !== undefined && env.activeUs() - peer.lastContactUs > env.config.nodeTimeoutUs + US_PER_S;
 }
 
-const reachableMasters = (env: RedisEnv, cluster: ClusterState): readonly ShardOwner[] =>
+const reachableMasters = (env: ClusterEnv, cluster: ClusterState): readonly ShardOwner[] =>
   cluster.owners.filter(({ node }) => !isSuspected(env, cluster, node));
 
-const isInMinority = (env: RedisEnv, cluster: ClusterState): boolean =>
+const isInMinority = (env: ClusterEnv, cluster: ClusterState): boolean =>
   reachableMasters(env, cluster).length < MAJORITY;
 
 /** FAIL: a majority of the masters report the node as PFAIL. */
@@ -254,20 +258,29 @@ export function routeKey(env: RedisEnv, cluster: ClusterState, key: string): Mac
   return isDown && isSuspected(env, cluster, master) ? env.self : master;
 }
 
-/**
- * getNodeByQuery: returns the CLUSTERDOWN or MOVED error for a key, if any. With
- * cluster-require-full-coverage, one failed master makes all keys unavailable.
- */
+const findFailedMaster = ({ owners, failed }: ClusterState): MachineId | undefined =>
+  owners.find(({ node }) => failed.has(node))?.node;
+
+/** `cluster_state:fail`. With cluster-require-full-coverage, one failed master makes all keys unavailable. */
+export function isClusterDown(env: ClusterEnv, cluster: ClusterState): boolean {
+  const isRejoining = masterOf(cluster, env.self) === env.self && env.monotonicUs() < cluster.writableAtUs;
+  return findFailedMaster(cluster) !== undefined || isRejoining || isInMinority(env, cluster);
+}
+
+/** The nodes that CLUSTER NODES flags as `fail` or `fail?`. */
+export function listFailingNodes(env: ClusterEnv, cluster: ClusterState): readonly MachineId[] {
+  return [...cluster.peers.keys()].filter((node) => cluster.failed.has(node) || isSuspected(env, cluster, node));
+}
+
+/** getNodeByQuery: returns the CLUSTERDOWN or MOVED error for a key, if any. */
 export function clusterRedirectError(
   env: RedisEnv,
   cluster: ClusterState,
   effects: RedisEffects,
   key: string,
 ): string | undefined {
-  const failed = cluster.owners.find(({ node }) => cluster.failed.has(node));
-  const isRejoining = masterOf(cluster, env.self) === env.self && env.monotonicUs() < cluster.writableAtUs;
-  if (failed !== undefined || isRejoining || isInMinority(env, cluster)) {
-    if (effects.because !== undefined) explainClusterDown(env, cluster, effects, failed?.node);
+  if (isClusterDown(env, cluster)) {
+    if (effects.because !== undefined) explainClusterDown(env, cluster, effects, findFailedMaster(cluster));
     return 'CLUSTERDOWN The cluster is down';
   }
   const master = shardMaster(cluster, shardForKey(key));

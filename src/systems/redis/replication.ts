@@ -3,9 +3,10 @@ import { formatCount } from '../../core/text.ts';
 import { formatDuration, US_PER_S } from '../../core/units.ts';
 import { type ConnectedReplica, LogShipping } from '../../protocols/log-shipping/index.ts';
 import { timerKinds } from '../../sim/program.ts';
+import type { DetectorEnv } from '../helpers.ts';
 import { shardOfNode } from './hash-slots.ts';
 import { rules } from './rules.ts';
-import type { CommandResult, RedisConfig, RedisEnv, RedisMessage, RedisState, ReplicatedWrite } from './types.ts';
+import type { CommandResult, RedisConfig, RedisMessage, RedisState, ReplicatedWrite } from './types.ts';
 
 /** How long a replication link may be silent before it is dropped (Redis's repl-timeout). */
 const REPL_TIMEOUT_US = 60_000_000;
@@ -107,7 +108,7 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
 
 /** The replicas that a master lists in `INFO replication`. */
 export function connectedReplicas(
-  env: RedisEnv,
+  env: DetectorEnv<RedisConfig>,
   { replicas, initialReplicas }: RedisState,
 ): readonly Pick<ConnectedReplica, 'at' | 'received' | 'lastReportUs'>[] {
   // A new cluster counts as replicating from time 0. `initialReplicas` are those whose first PSYNC has yet to arrive,

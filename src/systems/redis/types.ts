@@ -153,6 +153,8 @@ export interface RedisState extends LogShippingState<ReplicatedWrite> {
    * replicating, so they count as connected, and as last heard from at time 0.
    */
   initialReplicas: readonly MachineId[];
+  /** A replica's first connection in a new cluster, which counts as established even before the master answers. */
+  initialStream: OpId;
   /** This server's view of its Redis Cluster, or undefined if cluster mode is off. */
   cluster: ClusterState | undefined;
 }
