@@ -1,6 +1,7 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { DESKTOP, exportPage, openPage, SMALL_PHONE, waitUntilReady } from './harness.ts';
+import { WEEK_1 } from '../harness/edited-lesson.ts';
+import { DESKTOP, exportChapter, exportPage, openPage, SMALL_PHONE, waitUntilReady } from './harness.ts';
 
 const prompt = (page: Page) => page.getByRole('textbox', { name: 'Command', exact: true });
 const heading = (page: Page, name: string) => page.getByRole('heading', { level: 1, name });
@@ -41,6 +42,24 @@ describe.each([
     await page.getByRole('link', { name: 'Continue at 1.3' }).waitFor();
     await page.reload();
     await page.getByRole('link', { name: 'Continue at 1.3' }).waitFor();
+  });
+
+  it('the address of a page that has just opened resumes from the bookmark', async () => {
+    const page = await openPage(await exportChapter(WEEK_1.replace('## Isolated', 'Welcome.\n\n## Isolated')), device);
+    const link = page.url();
+    expect(link).toMatch(/\/start$/);
+    await page.evaluate('location.hash = "isolated"');
+    await page.locator('.choice:enabled').first().press('Enter');
+    await page.getByRole('button', { name: /^Continue|^Next/ }).waitFor();
+    if (device === SMALL_PHONE) await page.getByRole('button', { name: 'Cluster and prompt' }).click();
+    await prompt(page).pressSequentially('set x mine\n');
+    await page.locator('.log-command', { hasText: 'set x mine' }).waitFor();
+
+    const later = await page.context().newPage();
+    await later.goto(link);
+    await waitUntilReady(later);
+    expect(later.url()).toMatch(/\/isolated$/);
+    await later.locator('.log-command', { hasText: 'set x mine' }).waitFor({ state: 'attached' });
   });
 
   it('a wrong diagnosis shows its verdict, and only that as the mistake', async () => {

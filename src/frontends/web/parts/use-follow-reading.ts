@@ -47,16 +47,17 @@ export function useFollowReading(page: RefObject<HTMLElement | null>, result: Pa
     ]);
   }, [page, part, index, staysPut, resultText]);
 
-  // Answering removes or disables the focused control, so focus moves to the last part.
+  // Answering removes or disables the focused control, so focus moves to the last part, or stays at an earlier question.
   // The focus is read during rendering, while that control is still in the page.
   const focused = document.activeElement;
   const hadFocus = page.current?.contains(focused) === true;
+  const passedPart = focused?.closest<HTMLElement>('[data-passed=true]');
   useEffect(() => {
     const active = document.activeElement;
     const hasLostFocus = active === document.body || active?.matches(':disabled') === true;
     if (!hadFocus || !hasLostFocus) return;
 
-    const element = partElement(page.current, isSelected ? index : parts.length - 1);
+    const element = passedPart ?? partElement(page.current, isSelected ? index : parts.length - 1);
     // In an exercise that takes several choices, the keyboard stays on the choices.
     const nextChoice = focused?.matches('.choice') ? element?.querySelector<HTMLElement>('.choice:enabled') : undefined;
     (nextChoice ?? element)?.focus({ preventScroll: true });

@@ -11,7 +11,7 @@ export function SystemMenu(): ReactElement {
       className="button"
       aria-label="System"
       value={headerSnapshot(state).snapshot?.overview.system ?? ''}
-      onChange={({ target }) => dispatch({ type: 'run-command', line: `use ${target.value}` })}
+      onChange={({ target }) => dispatch({ type: 'click-command', line: `use ${target.value}` })}
     >
       <option value="" disabled>
         Choose a system

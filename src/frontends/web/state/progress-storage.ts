@@ -1,12 +1,16 @@
 import { findOneTryQuestions } from '../../../book/exercises/questions.ts';
 import {
   EMPTY_PROGRESS,
+  type ExerciseProgress,
+  exerciseProgress,
   losesPracticeResults,
   mergeSession,
   parseProgress,
   type ReaderProgress,
   serializeProgress,
+  withRecords,
 } from '../../../book/progress.ts';
+import { latestAnswer } from '../../../book/written-progress.ts';
 import { addFormerProgress } from '../../../reader/progress/renames.ts';
 import { createWriterId } from '../../writer-id.ts';
 import type { PageData } from '../page-data.ts';
@@ -66,6 +70,21 @@ function readEntry(storageId: string): StoredProgress {
   }
 }
 
+const answerOf = ({ written }: ExerciseProgress): string | undefined => written && latestAnswer(written);
+
+/** Puts back each written answer of `own` that a merge has replaced. Returns `merged` itself if there is none. */
+function keepWrittenAnswers(merged: ReaderProgress, own: ReaderProgress): ReaderProgress {
+  let kept = merged;
+  for (const [slug, { exercises }] of own.chapters) {
+    const replaced = [...exercises].filter(
+      ([name, record]) =>
+        record.written !== undefined && answerOf(record) !== answerOf(exerciseProgress(merged, slug, name)),
+    );
+    kept = withRecords(kept, slug, replaced);
+  }
+  return kept;
+}
+
 const nameKey = (storageId: string): string => `cap-tutor:name:${storageId}`;
 
 /** One tab's access to a book's entry, which other tabs may update too. */
@@ -119,14 +138,16 @@ export class ProgressStorage {
 
   /**
    * Adds the results of other tabs, and writes nothing. The tab must continue from the returned progress, because the
-   * next merge assumes that it has seen those results.
+   * next merge assumes that it has seen those results. Its own written answers stay, because the other tab may be
+   * another person's. `hasOtherAnswer` is true if the storage has a later text for one of them.
    */
-  refresh(progress: ReaderProgress): ReaderProgress {
+  refresh(progress: ReaderProgress): { readonly progress: ReaderProgress; readonly hasOtherAnswer: boolean } {
     const { progress: stored, key } = loadProgress(this.storageId, this.book);
-    if (key === undefined) return progress;
+    if (key === undefined) return { progress, hasOtherAnswer: false };
     const merged = this.merge(stored, progress);
     this.saved = stored;
-    return merged;
+    const kept = keepWrittenAnswers(merged, progress);
+    return { progress: kept, hasOtherAnswer: kept !== merged };
   }
 
   private merge(stored: ReaderProgress, progress: ReaderProgress): ReaderProgress {
