@@ -10,9 +10,9 @@ import { NO_VALUE, ValueDictionary } from '../value-dictionary.ts';
 
 /**
  * Matches `… jepsen.util - <process> :<type> :<f> <value>`, separated by tabs or spaces. Newer logs
- * have no dash.
+ * have no dash, and the stored `jepsen.log` has a colon instead.
  */
-const LINE = /jepsen\.(?:util|print)\s+(?:-\s+)?(\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s*/;
+const LINE = /jepsen\.(?:util|print):?\s+(?:-\s+)?(\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s*/;
 /**
  * Matches `<process> :<type> :<f> <value>` without a logger prefix, as in Jepsen's `history.txt`.
  */
@@ -22,9 +22,10 @@ const ROW = /^[\s\u200b]*(\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s*/;
  * silently.
  */
 const EVENT_LIKE: readonly RegExp[] = [
-  /:invoke\b/,
+  // Jepsen also prints its generator and its analysis, which quote operations as maps.
+  /(?<!:type\s):invoke\b/,
   // The logger's prefix, before a dash or a process.
-  /jepsen\.util\s+(-|\d+)\s/,
+  /jepsen\.util:?\s+(-|\d+)\s/,
   // A type, or a process and any keyword, before a common operation: `ok read`, `3 :okk :read`.
   /(^|\s)(:?(invoke|ok|fail|info)|\d+\s+:\w+)\s+:?(read|write|cas|txn|add|append|r|w)(\s|$)/,
   // A process and a completion: `3 :ok`.
@@ -37,7 +38,7 @@ const MISMATCH = /mismatch|precondition|compare|cas.fail|bad.version/i;
 
 /** True if the text has the lines of a Jepsen log, with their prefix. */
 export function isJepsenLog(text: string): boolean {
-  return /jepsen\.(util|print)\s/.test(text);
+  return /jepsen\.(util|print):?\s/.test(text);
 }
 
 /**
