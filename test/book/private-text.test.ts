@@ -5,6 +5,7 @@ import { withoutMarkup } from '../../src/book/markdown/fragment.ts';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { documentOf, findNamingComments, stripPrivateText } from '../../src/book/parse/private-text.ts';
 import { cutAfterQuit } from '../../src/book/parse/script.ts';
+import { checkForExport } from '../../src/book/validate/export-checks.ts';
 import { findCutText, findNestedComments } from '../../src/book/validate/surprises.ts';
 import { findVisibleNotes } from '../../src/book/validate/visible-notes.ts';
 import { ESSAY, GUESS, parse, QUIZ } from '../harness/edited-lesson.ts';
@@ -274,6 +275,11 @@ describe('the mark of a note that readers would see', () => {
     ['talk.md', 'Text <!-- SECRET', ['1:6']],
     ['talk.md', '<!-- note:\n    Draw a --> b.\n\n    SECRET -->', ['4:12']],
     ['talk.md', '<!-- note: a --> SECRET!-->', ['1:25']],
+    ['talk.md', '<!-- note: draw client --> leader\n\n- SECRET --> then go on', ['3:10']],
+    ['talk.md', '<!-- note: a --> b\n\n~~~\nc --> d\n~~~\n\n## `SECRET --> e` f\n\n    SECRET --> g', ['7:12', '9:12']],
+    ['talk.md', '<!-- note: a --> **b** <!-- word --> SECRET --> c', ['1:45']],
+    ['talk.md', 'Text <!— note: SECRET —>\n\n<!–note: SECRET–>', ['1:6', '3:1']],
+    ['talk.cap', '# <!-- note: a --> b\n#\n# - SECRET --> c\nread x', ['3:12']],
     ['talk.md', 'Text.\n[//]: # (SECRET)\n\n> Text.\n> [comment]: <> (SECRET)', ['2:1', '5:3']],
     ['talk.md', 'Text.\nNote:\nSECRET\n\n- a\n  NOTES: \n  SECRET', ['2:1', '6:3']],
     ['talk.md', '<aside class="notes">\nSECRET\n</aside>\n\n::: notes\nSECRET\n:::', ['1:1', '5:1']],
@@ -288,11 +294,15 @@ describe('the mark of a note that readers would see', () => {
   });
 
   it.each([
-    ['talk.md', 'Then a --> b. <!-- note: c -->\nAnd b --> c <!-- note: d --> too.\n\nAnd c --> d.'],
+    ['talk.md', 'Then a --> b. <!-- note: c -->\nAnd b --> c <!-- note: d --> too.\n\n<!-- e -->\nAnd c --> d.'],
     ['talk.md', 'A **quorum** <!-- word --> sends a --> b, and `<!-- note:` starts a note, b --> c.'],
-    ['talk.md', '<!-- note: a -->\n\n    b -->\n\n<!-- note: a --> Text.\n\nCode:\n\n    b -->'],
+    ['talk.md', '<!-- note: a -->\n\n    b -->\n\n<!-- note: a --> Text.\n\n- ~~~\n  b -->\n  ~~~'],
+    ['talk.md', 'A <!-- note: a --> text.\n\nA comment is `<!-- b -->`.'],
+    ['talk.md', 'A <!-- note: a --> text.\n\n~~~cap\nset x 1  # a --> b\n~~~'],
+    ['talk.md', '~~~html\n<!-- a --> <b>\n~~~\n\n## <!--fit--> Wide\n\nThen a --> b.'],
+    ['talk.md', 'Text.\n\n<!--\nA <!-- note: b --> sentence.\n-->'],
     ['talk.md', '~~~\n<!-- note: a --> b\n\n    c -->\n~~~'],
-    ['talk.md', '- One <!-- note: c --> item\n- Then a --> b.'],
+    ['talk.md', '- One item <!-- note: c -->\n- Then a --> b.'],
     ['talk.md', 'Note: a is down.\n\n### Notes:\n\n:::note\nText.\n:::\n\n<aside class="footnotes">A</aside>'],
     ['talk.md', '1. Write.\n2. ???\n3. Read.\n\n[//]: # (hidden)\n\n<!--\nNote:\n-->'],
     ['talk.md', '## The mark `<!--`\n\n~~~\nNote:\na -->\n~~~\n\n    ::: notes\n\n<code>a --></code> `b\nNote:\nc`'],
@@ -303,7 +313,7 @@ describe('the mark of a note that readers would see', () => {
     expect(findMarks(text, file)).toEqual([]);
   });
 
-  it.each(['a <!-- b', 'a -->', '[//]: # (a)', 'Notes:', '<aside class="notes">', '::: notes', '???'])(
+  it.each(['a <!-- b', 'a <!— b', 'a -->', '[//]: # (a)', 'Notes:', '<aside class="notes">', '::: notes', '???'])(
     'is shown after either remedy: %s',
     (line) => {
       const [{ at, remedy }] = findMarks(`Text.\n${line}`);
@@ -317,8 +327,11 @@ describe('the mark of a note that readers would see', () => {
 });
 
 it.each([
-  'layout: center\n# SECRET class: wide\ntransition: fade',
-  '# SECRET\nlayout: center',
+  'layout: center\n# class: SECRET\ntransition: fade',
+  '# class: SECRET\nlayout: center',
+  'name: SECRET: not YAML\nglow: SECRET',
+  'glow: SECRET\ndragPos:\n  square: SECRET',
+  'layout: true\n---\nclass: SECRET',
   'layout: center\n\n# class: SECRET',
   'layout: SECRET\n\nclass:\n- SECRET\n- wide',
 ])("hides a slide's settings whole: %j", (settings) => {
@@ -343,7 +356,61 @@ it.each([
   'pros:\n- Shown\n\ncons:\n- stale\n',
   'leader: Shown\n\nfollower: copies\n',
 ])('takes the slide %j for no settings', (slide) => {
-  expect(contentOf(`Text.\n\n---\n${slide}\n---\n\nMore.`)).toContain('Shown');
+  const text = `Text.\n\n---\n${slide}\n---\n\nMore.`;
+  expect(contentOf(text)).toContain('Shown');
+  expect(linesFlagged(text)).toEqual({ refusals: [], warnings: [] });
+});
+
+function linesFlagged(text: string) {
+  const { refusals, warnings } = checkForExport(parse(text), text, strip(text), true);
+  return { refusals: refusals.map(({ at }) => at.line), warnings: warnings.map(({ at }) => at.line) };
+}
+
+const NOTHING_FLAGGED = { refusals: [], warnings: [] };
+const deckWith = (block: string): string => `Text.\n\n---\n${block}\n---\n\nMore.`;
+
+it.each([
+  '# Three terms\nconsistency: Shown\navailability: every request gets an answer',
+  'system: Shown\nclass: CP',
+  'class: pic\nShown text',
+])('shows %j as text, with a warning that a blank line ends', (block) => {
+  expect(contentOf(deckWith(block))).toContain('Shown');
+  expect(parse(deckWith(block)).sections.map(({ title }) => title)).not.toContainEqual(
+    expect.stringContaining('Shown'),
+  );
+  expect(linesFlagged(deckWith(block))).toEqual({ refusals: [], warnings: [4] });
+  expect(linesFlagged(deckWith(`${block}\n`))).toEqual(NOTHING_FLAGGED);
+});
+
+it('hides settings that start with an unknown key once layout: comes first', () => {
+  expect(strip(deckWith('layout: default\nglow: SECRET'))).not.toContain('SECRET');
+});
+
+it.each([
+  'layout: center\n# Either\ntransition: fade',
+  '# Either\nlayout: center',
+  'class: center\n\nleader: Either',
+  'class: center\n # Either',
+])('shows %j, but refuses to export it until it is clearly text or settings', (block) => {
+  expect(contentOf(deckWith(block))).toContain('Either');
+  expect(linesFlagged(deckWith(block))).toEqual({ refusals: [4], warnings: [] });
+
+  const hidden = deckWith(block.replace(/^ ?#.*\n|\n ?#.*$|\n(?=\n)/m, ''));
+  expect(contentOf(hidden)).not.toMatch(/Either|center/);
+  expect([hidden, deckWith(`${block}\n`)].map(linesFlagged)).toEqual([NOTHING_FLAGGED, NOTHING_FLAGGED]);
+});
+
+it.each([
+  ['# Title', [2]],
+  ['\n# Title\n## etcd: a store\n\nSpeaker: Ana\n', [3]],
+  ['# Three terms\nconsistency: every read sees the last write', [2]],
+  ['# A comment\nlayout: default', []],
+  ['# A comment\nslug: talk', []],
+  ['# title: Old', []],
+  ['author: Ana\n# A comment', []],
+  ['', []],
+])('refuses the front matter %j if it may be a title slide', (front, refusals) => {
+  expect(linesFlagged(`---\n${front}\n---\n\nText.`)).toEqual({ refusals, warnings: [] });
 });
 
 it('finds a note after a code span that began on the line before', () => {
@@ -375,10 +442,14 @@ it.each([
   ['~~~exercise\nkind: design\nincidents:\n  - goal: expect ok # c\n  - goal: expect ok #c\n~~~', []],
   [QUIZ.replace('title: Size', 'title: Size  # c\n#c').replace('three?', 'three?  # c'), []],
   [QUIZ.replace('three?', 'three? # of replicas is 3.'), [7]],
-  [GUESS.replace(/choices:.*/, 'choices:\n  - value: old # c\n  - outcome: ok # c'), []],
+  [GUESS.replace(/choices:.*/, 'choices:\n  - value: old # c\n  - outcome: ok # c'), [6]],
+  [QUIZ.replace('{ text: all of them }', 'text: all\n    feedback: Count them. # of replicas decides.'), [11]],
   [ESSAY.replace('no quorum.', 'no vote #2.'), [8]],
   ['---\ntitle: Talk #2\nauthor: Ana #1\n---\nText.', [2]],
-  [QUIZ.replace('slug: size', 'slug: size #old').replace('choices:', 'lesson: Yes. # c\nrecap: "#4"\nchoices: #c'), []],
+  [
+    QUIZ.replace('slug: size', 'slug: size #old').replace('choices:', 'lesson: Yes.  # c\nrecap: "#4"\nchoices: #c'),
+    [],
+  ],
 ])('finds the text that a # cuts short (case %#)', (text, lines) => {
   expect(linesFound(findCutText, text)).toEqual(lines);
 });

@@ -144,6 +144,7 @@ describe('text that may be private', () => {
   it.each([
     ['arrow.md', '# Deck\n\n<!-- note: Draw a --> b. The answer. -->\n', '3:38: '],
     ['remark.cap', 'use etcd\nset x 1  # <!-- note: The answer. -->\n', '2:12: '],
+    ['title.md', '---\n# Deck\n---\n\nText.\n', '2:1: '],
     ['cut.md', GUESS.replace('choices:', 'hint: See command #4.\nchoices:'), '5:19: '],
   ])(
     'refuses %s in every format, at the place that `author check` names, and still prints it',
@@ -155,10 +156,19 @@ describe('text that may be private', () => {
         expect(printed).toContain(`${name}:${place}`);
         expect(printed).toMatch(/refuses the lesson\n(?=.*to hide)(?=.*to show)/);
       }
-      expect(workspace.run(['author', 'check', file, '--seeds', '1']).stdout).toContain(`${name}:${place}advice`);
+      const checked = workspace.run(['author', 'check', file, '--seeds', '1']);
+      expect(checked.stdout).toContain(`${name}:${place}advice`);
+      expect(checked).toMatchObject({ code: 0, stdout: expect.stringMatching(/: \d to fix for `export`\n$/) });
       expect(workspace.run(['learn', file]).code).toBe(0);
     },
   );
+
+  it('exports a slide of terms, and warns that it is not hidden as settings are', async () => {
+    const file = write('terms.md', 'Text.\n\n---\n# Two terms\nconsistency: fresh\navailability: answered\n---\n');
+    const { code, printed } = await exportTo('terms-handout.md', { file });
+    expect([code, read('terms-handout.md')]).toEqual([0, expect.stringContaining('availability: answered')]);
+    expect(printed).toMatch(/terms\.md:4:1: warning: .*readers see them/);
+  });
 
   it('exports a lesson with ??? after either remedy, and prints it as it is', async () => {
     await exportTo('escaped.md', { file: write('as-text.md', deck.replace('???', '\\???')) });

@@ -42,7 +42,7 @@ const SLOTS = {
   '⁵': words.map((text) => ` # ${text}`),
   /** The same, or a line of its own. */
   '⁶': words.chain((text) => fc.constantFrom(` # ${text}`, `\n# ${text}`)),
-  /** After YAML text that is a question or no sentence, where a comment needs a wide gap. */
+  /** After unquoted YAML text, where a comment needs a wide gap. */
   ⁿ: words.map((text) => `  # ${text}`),
   /** In a YAML string in single quotes. */
   '⁷': fc.constantFrom(" # SECRET ''SECRET''", ' # SECRET'),
@@ -92,7 +92,7 @@ const LESSON_PIECES = [
   '## <!--fit--> Wide N⁹\n\nText.',
   '## Named² <!-- #named-N -->⁴\n\nText.',
   'Underlined N⁹\n===\n\nText.',
-  'Slide.\n\n---\nlayout: center⁶\n\nclass:⁶\n  - wide⁵\n---\n\nText.',
+  'Slide.\n\n---\nlayout: center⁵\n# clicks: 2\n\nclass:⁵\n  - wide⁵\n---\n\nText.',
   'Slide.\n\n---\nlayout: center⁵\nclass: "a # b"⁵\n---\n\nText.',
   '### Aside² <!-- background -->\n\nOptional.¹\n\n<!-- /background -->',
   '~~~cap\nuse etcd⁰\nset x "<!-- value -->"⁰\n~~~',
@@ -240,13 +240,14 @@ const riskyNote = fc
     fc.constantFrom('', '', '\\', 'Run `read x '),
     fc.constantFrom('note: ', 'NOTES: ', '\nnote: '),
     fc.array(riskyWords, { minLength: 1, maxLength: 3 }),
-    fc.constantFrom(' ', '\n', '\n\n'),
+    fc.constantFrom(' ', '\n', '\n\n', '\n\n- '),
     fc.constantFrom(' -->', '\n-->', ' -->  '),
   )
-  .map(([before, start, texts, gap, end]) => ({ note: `${before}<!-- ${start}${texts.join(gap)}${end}`, gap }));
+  .map(([before, start, texts, gap, end]) => `${before}<!-- ${start}${texts.join(gap)}${end}`);
 const OTHER_TOOLS = [
   '[//]: # (SECRET)',
   '[comment]: <> (SECRET)',
+  '<!— note: SECRET —>',
   'Note:\nSECRET',
   'NOTES: \n\nSECRET',
   '<aside class="notes">SECRET</aside>',
@@ -255,8 +256,8 @@ const OTHER_TOOLS = [
   ':::: {.notes}\nSECRET\n::::',
 ];
 const riskyText = fc.oneof(
-  riskyNote.map(({ note }) => note),
-  riskyNote.filter(({ gap }) => gap !== '\n\n').map(({ note }) => `${note} and more.`),
+  riskyNote,
+  riskyNote.map((note) => `${note} and more.`),
   fc.constantFrom(...OTHER_TOOLS).map((note) => `\n${note}`),
 );
 const RISKY_PLACES = [
@@ -302,5 +303,51 @@ it('leaves out a note with arrows or backticks, or in the form of another tool, 
       }
     }),
     propertyRuns(2400),
+  );
+});
+
+// The reverse claim. Each `WORD` below is public text, and gets a number of its own.
+
+const TEXT_LINES = ['# WORD', '## WORD', 'WORD and WORD.', '- WORD', 'leader: WORD', 'Leader: WORD # WORD', '', ''];
+const slide = fc
+  .tuple(
+    // Directly below a setting, `leader:` would be a setting too.
+    fc.constantFrom(
+      '',
+      '',
+      'class: center\n\n',
+      'layout: center\n# WORD\n',
+      'name: intro\nWORD\n',
+      'layout: center\n---\n',
+    ),
+    fc.array(fc.constantFrom(...TEXT_LINES), { minLength: 1, maxLength: 4 }),
+  )
+  .map(([settings, lines]) => settings + lines.join('\n'));
+const deck = fc
+  .tuple(
+    fc.constantFrom('WORD\n\n', '# WORD\n', '---\n# WORD\n', '---\n# WORD\nleader: WORD\n'),
+    fc.array(slide, { maxLength: 3 }),
+  )
+  .map(([start, slides]) => `${start}---\n${slides.join('\n---\n')}\n---\n\nWORD`);
+const question = fc
+  .tuple(fc.constantFrom('', '.', '?', '!'), fc.constantFrom(' ', ' # ', ' #', '  #'))
+  .map(([end, gap]) => exercise('explain', `model: WORD${end}${gap}WORD`).replace(SLOT, '').replace('-N', ''));
+
+it('exports every word of public text, or else refuses the export', () => {
+  const anyLesson = fc.oneof({ arbitrary: deck, weight: 6 }, question);
+  fc.assert(
+    fc.property(anyLesson, fc.constantFrom('.html', '.md'), (template, format) => {
+      let count = 0;
+      const text = template.replaceAll('WORD', () => `word${count++}x`);
+      writeFileSync(join(folder, 'talk.md'), text);
+      const input = loadExportInput(join(folder, 'talk.md'), format);
+      if ('chapters' in input) {
+        const { shown } = render(format, input);
+        expect(text.match(/word\d+x/g).filter((word) => !shown.includes(word))).toEqual([]);
+      } else {
+        for (const { what } of input) expect(what).toContain('`export` refuses the lesson');
+      }
+    }),
+    propertyRuns(800),
   );
 });

@@ -14,19 +14,17 @@ import { isTextField, yamlFieldsOf } from './surprises.ts';
 
 /** U+FDD1 is reserved for internal use, so no text has it. */
 const LABEL = /\ufdd1\d+\ufdd1/;
+/** Includes `<!—`, as autocorrection writes it. */
 const HTML_MARK =
-  /<!--(?!-?>)(?: *notes?:)?|(?<!<!|-)-{2,}>|<(?:aside|div)(?=\s[^<]*class=["']?(?:[\w -]* )?notes["'\s>])/;
+  /<!--(?!-?>)(?: *notes?:)?|<!-?[–—]|(?<!<!|-)-{2,}>|<(?:aside|div)(?=\s[^<]*class=["']?(?:[\w -]* )?notes["'\s>])/;
 /** A link definition that serves as a comment, and the notes of reveal.js and Pandoc. */
 const LINE_MARK = /\[(?:\/\/|comment)\]: *(?:#|<>)|notes?:(?=\s*?$)|:{3,} *(?:\{[^{}\n]*\.)?notes(?![\w-])/;
 const QUOTES_AND_LISTS = /(?:[ \t>]|[-+*] |\d+[.)] )*/;
-/** A note or comment, unless it is quoted in backticks or has a meaning. A backslash excuses only a comment. */
-const NOTE = /(?=<)(?<![\s(]`+)(?:<!--[\s>#]*notes?:|(?<!\\)<!--(?!\s*(?:word|claim:|=))).*?(?:--\\?>|$)/;
-/** If text follows a note, its `-->` may be an arrow, and the intended end may be anywhere in that paragraph. */
-const NOTE_AND_REST = new RegExp(String.raw`${NOTE.source}(?:[ \t]*\S.*?(?=\n[ \t>#]*(?:\n|[-*|] )|$))?`, 'gis');
-
-/** A note that an arrow has ended early, up to a later `-->` that ends an indented line, and so would pass for code. */
-const NOTE_INTO_CODE =
-  /<!--\s*notes?:(?:(?!-->).)*-->[ \t]*\S(?:(?!<!--|^\S).)*?^(?: {4}|\t)(?:(?!<!--)[^\n])*?(?=-->[ \t]*$)/imsy;
+/** The start of a note or comment, unless it is quoted in backticks or has a meaning. A backslash excuses only a comment. */
+const OPENING = /(?=<)(?<![\s(]`+)(?:<!--[\s>#]*notes?:|(?<!\\)<!--(?!\s*(?:word|fit\b|claim:|=)))/.source;
+/** If text follows a note on its line, its `-->` may be an arrow, and the intended end may be anywhere before the next note. */
+const NOTE = new RegExp(String.raw`${OPENING}.*?(?:--\\?>|$)(?:[ \t]*(?=\S).*?(?=${OPENING}|$))?`, 'gis');
+const FENCE = /^[ \t>#*+\d.)-]*(`{3,}|~{3,}(?!~))[^`\n]*$.*?^[ \t>#]*\1/gms;
 
 /** Matches a line end or any mark, including remark's `???`. `margin` precedes the Markdown of each line. */
 function markPattern(margin: string): RegExp {
@@ -67,35 +65,50 @@ const listShownInScript = (source: string): readonly string[] => [
   ...listCommandComments(source.split('\n').filter((line) => !/^\s*#/.test(line))),
 ];
 
+/** For each offset in `source`, the start of the match that covers it, or -1. */
+function mapToMatches(source: string, pattern: RegExp): Int32Array {
+  const starts = new Int32Array(source.length).fill(-1);
+  for (const { index, 0: text } of source.matchAll(pattern)) starts.fill(index, index, index + text.length);
+  return starts;
+}
+
 /** The marks of notes that readers would see. `stripped` is `text` without its private text. */
 export function findVisibleNotes({ file }: Chapter, text: string, stripped: string): readonly Problem[] {
   const source = text.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');
   const isScript = !isMarkdownLesson(text, file);
-  const note = isScript ? '# <!-- note: … --> on one line' : '<!-- note: … --> as a paragraph';
+  const toHide = isScript ? '# <!-- note: … --> on one line' : '<!-- note: … --> as a paragraph';
   const keptLines = stripped.replace(/<!-- *(?:word )?-->/g, '').split('\n');
-  const withoutNotes = source.replace(NOTE_AND_REST, ({ length }) => ' '.repeat(length));
+  const [noteStarts, fenceStarts] = [mapToMatches(source, NOTE), mapToMatches(source, FENCE)];
 
   const problems = new Map<string, Problem>();
-  const inIndentedCode: string[] = [];
-  let [line, lineOffset, lateEnd] = [1, 0, -1];
+  const lateEnds: string[] = [];
+  let [line, lineOffset] = [1, 0];
   const labelled = source.replace(markPattern(isScript ? '[ \\t]*#+ ?' : ''), (mark, offset: number) => {
     if (mark === '\n') [line, lineOffset] = [line + 1, offset + 1];
-    const isArrowInSentence = withoutNotes[offset] === '-' && /^-+>[ \t]*\S/.test(source.slice(offset));
-    const isKept = keptLines[line - 1]?.includes(mark) === true;
-    NOTE_INTO_CODE.lastIndex = offset;
-    if (!isKept && NOTE_INTO_CODE.test(source)) lateEnd = NOTE_INTO_CODE.lastIndex;
-    if (isArrowInSentence || !isKept) return mark;
+    if (keptLines[line - 1]?.includes(mark) !== true) return mark;
+
+    const noteStart = noteStarts[offset] ?? -1;
+    const mayEndNote = mark.endsWith('->') && noteStart >= 0 && fenceStarts[noteStart] === fenceStarts[offset];
+    const isArrowInSentence = !mayEndNote && /^-+>[ \t]*\S/.test(source.slice(offset));
+    if (isArrowInSentence) return mark;
+
+    // After a hidden note, and up to the next `<!--`, the mark counts in code too, which the note's rest may look like.
+    const note = mayEndNote ? /^<!--(?!.*<!--).*?-->/s.exec(source.slice(noteStart, offset))?.[0] : undefined;
+    const isLateEnd = note !== undefined && !stripped.includes(note);
+    const toShow = isLateEnd
+      ? 'move the comment before it to a line of its own'
+      : `write ${mark.replace(/[^a-z]/i, '\\$&')} or put it in backticks`;
     const what = `this ${mark} may belong to a note that readers would see, so \`export\` refuses the lesson`;
-    const remedy = `to hide a note, write ${note} of its own, with no other --> in it; to show the mark, write ${mark.replace(/[^a-z]/i, '\\$&')} or put it in backticks`;
+    const remedy = `to hide a note, write ${toHide} of its own, with no other --> in it; to show the mark, ${toShow}`;
     const [label, from] = [`\ufdd1${problems.size}\ufdd1`, offset - lineOffset];
     problems.set(label, new Problem(what, remedy, { file, line, from, to: from + mark.length }));
-    if (offset === lateEnd) inIndentedCode.push(label);
+    if (isLateEnd) lateEnds.push(label);
     // The label of a comment or a link definition goes inside it, so that it is hidden if they are.
     return mark.replace(/^(?:<!--.*|\[)?/, `$&${label}`);
   });
   if (problems.size === 0) return [];
 
   const shownText = (isScript ? listShownInScript : listShownInLesson)(labelled).join('');
-  const shown = new Set([...(shownText.match(new RegExp(LABEL, 'g')) ?? []), ...inIndentedCode]);
+  const shown = new Set([...(shownText.match(new RegExp(LABEL, 'g')) ?? []), ...lateEnds]);
   return [...problems].flatMap(([label, problem]) => (shown.has(label) ? problem : []));
 }
