@@ -125,6 +125,8 @@ export interface DecisionScope {
  * - `op`: the write that a `dropped` rule concerns, if that is not the operation being served.
  * - `replaces`: the writes that the operation's client had seen and has now overwritten.
  * - `level`, `replicas`: with an answer, its consistency level, and the key's replicas at that time.
+ * - `dc`: with an answer, the only data centre whose replicas counted.
+ * - `graceUs`: with a detection, how long the `unreachable` node may be down before the text is outdated.
  */
 export type RuleFact = string | number | readonly number[];
 export type RuleFacts = Readonly<Record<string, RuleFact>>;

@@ -78,6 +78,58 @@ it('blames no fault for a write that reaches the replica despite it, and says if
   expect(Math.min(...Object.values(seen))).toBeGreaterThan(5);
 });
 
+/** What makes b drop its connection to a, on the systems where it does. */
+const INTERRUPTIONS = [
+  ...SYSTEMS.flatMap(([system]) => ['crash b; restart b', 'powerloss b; restart b'].map((steps) => [system, steps])),
+  ['postgresql', 'follow b c'],
+  ['mysql', 'follow b c'],
+  ['mysql', 'stop_replica b'],
+  ['redis', 'replicaof b c'],
+];
+
+const anyInterruption = fc.record({
+  interruption: fc.constantFrom(...INTERRUPTIONS),
+  seed: fc.integer({ min: 1, max: 1000 }),
+  // The write leaves before the interruption, or after it but before a knows.
+  isWriteFirst: fc.boolean(),
+  isRepaired: fc.boolean(),
+});
+
+it('says that a write is on its way to a replica that was stopped, restarted or repointed only if it arrives', () => {
+  const seen = { arrives: 0, neverArrives: 0 };
+  fc.assert(
+    fc.property(anyInterruption, ({ interruption: [system, steps], seed, isWriteFirst, isRepaired }) => {
+      const events = isWriteFirst
+        ? `set x 2; crash a c; ${steps}`
+        : `${steps}; ${isRepaired ? 'settle; ' : ''}set x 2; crash a c`;
+      const script = `${system} seed=${seed} net=wan; set x 1; settle; ${events}`;
+      if (executeVerbatim(openSession(), `use ${script}; read x@b`).at(-1).rows.at(-1).stale !== true) return;
+      const answer = why(`${script}; read x@b`);
+
+      // The second run. With a and c down, only a message that has left can bring the write.
+      if (reachesB(`${script}; wait 400ms`)) {
+        if (answer.includes('on its way')) seen.arrives++;
+      } else if (!/^(etcd|zookeeper|dynamodb$|kafka)/.test(system)) {
+        seen.neverArrives++;
+        expect(answer).not.toMatch(/on its way/);
+      }
+    }),
+    propertyRuns(600),
+  );
+  expect(Math.min(...Object.values(seen))).toBeGreaterThan(5);
+});
+
+it.each([
+  'postgresql net=wan; set x 1; crash a b; restart b',
+  'postgresql net=wan; set x 1; crash a b; restart b; promote b',
+  'postgresql net=wan; set x 1; follow b c',
+  'mysql net=wan; set x 1; stop_replica b',
+  'redis net=wan; set x 1; settle; replicaof b c; set x 2',
+])('after %s, does not say that the write is on its way', (script) => {
+  expect(why(`${script}; read x@b`)).toContain('b had not received that write');
+  expect(why(`${script}; read x@b`)).not.toContain('on its way');
+});
+
 const CRASH = 'net=wan; set x 1; settle; set x 2; crash a';
 const LOST_SITE = 'us1 us2 eu net="us1 us2 | eu"; set x 1; crash us1 us2; promote eu; read x@eu';
 
@@ -91,6 +143,15 @@ it.each([
   [
     'postgresql a b; delay a -> b 2s; set x 1; crash a; wait 5s',
     '`delay a -> b 2s` (command 2), only because it had left',
+  ],
+  [
+    'mysql net=wan; delay a b 2s; set x 1; pause a; wait 1s',
+    '`delay a b 2s` (command 2) had delayed it on the way to b',
+  ],
+  ['postgresql net=wan; partition c; set x 1; heal; wait 1m', 'c had missed it because of `partition c`'],
+  [
+    'dynamodb global=MREC net=wan; set x 1; wait 5s; powerloss a; set y 1 @b',
+    '. a does not have the write: it had no power',
   ],
   ['postgresql a b; partition b; set x 1; wait 5s; pause a; heal; wait 10s', 'missed because of `partition b`'],
   [`kafka acks=1 ${CRASH}; wait 1m; read x@b`, 'reached b only because it had left a before `crash a`'],

@@ -20,6 +20,7 @@ import {
   listDurabilityOptions,
   listSettings,
 } from './suspect-settings.ts';
+import { collectSettings } from './system-facts.ts';
 import { entriesUntilResult, ReplayBudget, tryStatements } from './trial-run.ts';
 import { VariantRunner } from './variant-runs.ts';
 
@@ -139,9 +140,12 @@ class CauseSearch {
    */
   private *findDecisiveFactors(): Generator<void, readonly Factor[]> {
     const decisive: Factor[] = [];
+    // `minimize` may remove a command that helped, such as `follow d c`, without which a setting seems not to matter.
+    const mayHideSettings = this.observed.result.outcome !== 'ok' && this.factors.some((f) => this.isAdministrative(f));
     for (const factor of this.factors) {
       const isOwnSetting = factor.commands.includes(this.observed.result.n);
-      const isLikely = this.isAdministrative(factor) || this.isTraced(factor) || isOwnSetting;
+      const isLikelySetting = isOwnSetting || (mayHideSettings && factor.setting !== undefined);
+      const isLikely = this.isAdministrative(factor) || this.isTraced(factor) || isLikelySetting;
       if (isLikely && isImprovement(yield* this.verdictWithout([factor]))) decisive.push(factor);
     }
     return decisive;
@@ -284,11 +288,12 @@ class CauseSearch {
       const verdict = yield* this.variants.judge(yield* this.runner.run(overrides, options));
       if (!isImprovement(verdict)) continue;
 
-      const clients = [...new Set(changed.map((name) => defaultClientOf(session, name)))];
+      const defaults = changed.filter((name) => this.hadDefault(name));
+      const clients = [...new Set(defaults.map((name) => defaultClientOf(session, name)))];
       return {
         options: formatSettings(options).join(' '),
         replaced: replaced.join(' '),
-        defaults: changed.map((name) => formatDefault(session, name)).join(' '),
+        defaults: defaults.map((name) => formatDefault(session, name)).join(' '),
         client: clients.length === 1 ? clients[0] : undefined,
         protectsWrite: durable.includes(options),
         enablesProtection: enabling.includes(options),
@@ -299,11 +304,37 @@ class CauseSearch {
     return undefined;
   }
 
+  /** True if an option had its default value for the explained operation, or for the write that it missed. */
+  private hadDefault(name: string): boolean {
+    const { session } = this;
+    const { result, missedWrite } = this.observed;
+    const entries = session.path().filter(({ n }) => n === result.n || n === missedWrite);
+    const spec = session.state.system.options.find((each) => each.name === name);
+    const accepting = entries.filter(({ statement }) => spec?.on.includes(statement.verb));
+    return (accepting.length > 0 ? accepting : entries).some((entry) =>
+      [undefined, spec?.default].includes(collectSettings(session, entry, undefined).get(name)),
+    );
+  }
+
   private *verdictWithout(removed: readonly Factor[]): Generator<void, Verdict> {
     const key = this.factors.map((factor) => Number(removed.includes(factor))).join('');
-    const verdict = this.verdicts.get(key) ?? (yield* this.variants.judge(yield* this.runner.run(removed)));
+    const verdict = this.verdicts.get(key) ?? (yield* this.judgeWithout(removed));
     this.verdicts.set(key, verdict);
     return verdict;
+  }
+
+  /**
+   * A setting may have refused an earlier attempt at the same write. If that attempt succeeds, the explained one has
+   * nothing left to change, and may succeed for that reason alone. So the variant must be better without it too.
+   */
+  private *judgeWithout(removed: readonly Factor[]): Generator<void, Verdict> {
+    const run = yield* this.runner.run(removed);
+    const verdict = yield* this.variants.judge(run);
+    if (run === undefined || verdict.kind !== 'better' || removed.every(({ setting }) => !setting)) return verdict;
+
+    const attempts = this.variants.listAcceptedAttempts(run).map((n): Factor => ({ commands: [n] }));
+    if (attempts.length === 0) return verdict;
+    return yield* this.variants.judge(yield* this.runner.run([...removed, ...attempts]));
   }
 
   /**

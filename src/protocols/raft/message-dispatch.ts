@@ -131,6 +131,7 @@ function onHigherTerm(
   if (raft.role !== 'follower' && effects.because !== undefined)
     traceForOp(effects, NO_OP, raft.role === 'leader' ? rules.deposed : rules.higherTerm, {
       node: env.self,
+      title: env.leaderTitle,
       role: raft.role,
       old: raft.term,
       from,

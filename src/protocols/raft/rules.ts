@@ -118,7 +118,7 @@ export const raftRules = defineRules({
   elected: {
     effect: 'elected',
     template: '{node:node} was elected leader of term {term} by {votes:nodes} (quorum: {need})',
-    summary: '{node:node} was elected leader by {votes:nodes}',
+    summary: '{node:node} was elected {title} by {votes:nodes}',
     caption: '{node:node} became the leader of term {term} with the votes of {votes:nodes}, a majority',
     replaces: [
       'preVoteRequested',
@@ -151,7 +151,7 @@ export const raftRules = defineRules({
     effect: 'stepped-down',
     template:
       '{node:node} stepped down in term {term}: it could not reach a quorum for {window:time} (reachable: {heard:nodes})',
-    summary: '{node:node} lost contact with the majority and stepped down as leader',
+    summary: '{node:node} lost contact with the majority and stepped down as {title}',
     caption: '{node:node} stepped down as leader, because no majority had answered within the last {window:time}',
   },
   higherTerm: {
@@ -163,7 +163,7 @@ export const raftRules = defineRules({
   deposed: {
     effect: 'stepped-down',
     template: '{node:node}, leader in term {old}, stepped down: {from:node} is in term {term}',
-    summary: '{node:node} stepped down as leader because {from:node} had a higher term ({term})',
+    summary: '{node:node} stepped down as {title} because {from:node} had a higher term ({term})',
     caption: '{node:node} learnt from {from:node} that term {term} had begun, and stepped down as leader',
     replaces: ['follows'],
   },

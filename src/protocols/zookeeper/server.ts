@@ -219,7 +219,12 @@ function wasPausedPastSyncLimit(env: ZkEnv, { state, tickedUs }: ZkState): boole
 function recoverFromPause(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
   const node = env.self;
   if (zk.following === undefined)
-    lookForLeader(env, zk, effects, zkRules.quorumLost, { node, synced: [node], need: majoritySize(env.size) });
+    lookForLeader(env, zk, effects, zkRules.quorumLost, {
+      node,
+      title: env.leaderTitle,
+      synced: [node],
+      need: majoritySize(env.size),
+    });
   else
     lookForLeader(env, zk, effects, zkRules.leaderLost, {
       node,

@@ -42,6 +42,7 @@ export const logShipping = new LogShipping<ProducedRecord, BrokerState, KafkaCon
     hasCrashed
       ? `the controllers replace a leader only after ${formatDuration(sessionUs)} without a heartbeat (broker.session.timeout.ms)`
       : undefined,
+  failoverDelayUs: ({ sessionUs }) => sessionUs,
   quorum({ self, config }, broker, { at }) {
     // A record below the high watermark is committed and waits for nobody, as when a producer retries it.
     const of = at <= broker.watermark ? [] : maximalIsr(broker).filter((other) => other !== self);

@@ -133,7 +133,8 @@ export const rules = defineRules({
   followerWithoutController: {
     effect: 'noted',
     template: '{node:each} cannot learn of a new leader without a controller',
-    summary: '{node:each} could not learn of a new leader without a majority of the controllers',
+    summary:
+      '{node:each} could reach no controller that was backed by a majority, and so could not learn of any change of leader',
     decides: NO_CONTROLLER,
     caption: null,
   },

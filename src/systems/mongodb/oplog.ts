@@ -46,6 +46,7 @@ export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoC
     hasCrashed
       ? `an election starts only after ${formatDuration(electionTimeoutUs)} without a primary (electionTimeoutMillis)`
       : undefined,
+  failoverDelayUs: ({ electionTimeoutUs }) => electionTimeoutUs,
   knownProgress: ({ positions }) => positions.map.values(),
   quorum({ config, self }, member, { op }) {
     const pending = pendingReplyOf(member, op);

@@ -97,8 +97,10 @@ function hasFailed(env: RedisEnv, cluster: ClusterState, node: MachineId): boole
 export function runClusterCron(env: RedisEnv, cluster: ClusterState, effects: RedisEffects): void {
   const nowUs = env.monotonicUs();
   // Each run in a minority renews the delay, so it counts from the moment at which the node rejoins.
-  if (isInMinority(env, cluster))
+  if (isInMinority(env, cluster)) {
+    if (cluster.writableAtUs < nowUs) effects.because?.(rules.majorityLost, { node: env.self });
     cluster.writableAtUs = nowUs + Math.min(MAX_REJOIN_DELAY_US, env.config.nodeTimeoutUs);
+  }
   updateFailedMasters(env, cluster);
   sendGossip(env, cluster, effects);
   const mayRetry = nowUs >= (cluster.election?.retryAtUs ?? 0);

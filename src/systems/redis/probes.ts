@@ -8,7 +8,7 @@ import type { ProbedReason } from '../system.ts';
 import { MAJORITY } from './cluster.ts';
 import { SHARD_COUNT, shardForKey, shardOfNode } from './hash-slots.ts';
 import { REASONS, rules } from './rules.ts';
-import { isMasterDown } from './sentinel-failover.ts';
+import { isMasterDown, isVoteSplit } from './sentinel-failover.ts';
 import type { SentinelState } from './sentinel-state.ts';
 import type { RedisConfig, RedisState } from './types.ts';
 
@@ -63,6 +63,13 @@ function probeSentinels(
   const lacksVotes = areTooFewUp || counts.total - counts.lost.length < counts.need;
   const cause = areTooFewUp ? REASONS.sentinelsDown : REASONS.sentinelsLost;
   const causeWithRule = `${cause}, and a failover needs the votes of {need}`;
+
+  // Only the candidates know of a split vote. It holds until a Sentinel votes again.
+  const isSplit = [...sentinels.values()].some(
+    (each) => each.stage === 'none' && each.vote.epoch === state.vote.epoch && isVoteSplit(each, counts.need),
+  );
+  if (isSplit && isMasterDown(state) && [rules.retryDelayed, ...UNEXPLAINED].includes(rule))
+    return { template: REASONS.splitVote, facts: counts, explains: ['unavailable'] };
 
   // A Sentinel has said that a failover needs a majority of votes. Add why they are missing.
   if (rule === rules.tooFewVotes) {

@@ -60,6 +60,8 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
       : [downAfterUs, 'down-after-milliseconds'];
     return `a failover starts only after ${formatDuration(limitUs)} without a reply from the master (${option})`;
   },
+  failoverDelayUs: ({ sentinel, cluster, downAfterUs, nodeTimeoutUs }) =>
+    cluster ? nodeTimeoutUs : sentinel ? downAfterUs : Number.POSITIVE_INFINITY,
   quorum({ peers, self, config }, _state, { level }) {
     if (level === NO_WAIT) return undefined;
     const need = Number(level.slice(WAIT_LEVEL_PREFIX.length));

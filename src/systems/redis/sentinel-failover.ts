@@ -1,3 +1,4 @@
+import { groupBy } from '../../core/arrays.ts';
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { majoritySize } from '../../core/majority.ts';
 import { nodeReference } from '../../core/references.ts';
@@ -70,7 +71,15 @@ export function advanceFailover(env: SentinelEnv, state: SentinelState, effects:
 export function abandonElection(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
   if (state.stage !== 'votes') return;
   effects.because?.(rules.notElected, { node: env.self, votes: state.votes });
+  const need = Math.max(env.config.quorum, majoritySize(env.size));
+  if (isVoteSplit(state, need)) effects.because?.(rules.voteSplit, { need, limit: retryDelayUs(env) });
   state.stage = 'none';
+}
+
+/** True if enough Sentinels voted in this one's latest attempt to elect a leader, but not for the same one. */
+export function isVoteSplit({ votes, rivalVotes }: SentinelState, need: number): boolean {
+  const rivals = groupBy([...rivalVotes.values()], (leader) => leader);
+  return votes.length + rivalVotes.size >= need && [votes, ...rivals.values()].every(({ length }) => length < need);
 }
 
 /** True if this Sentinel has marked the master as subjectively down. */
@@ -171,6 +180,7 @@ function beginFailoverEpoch(env: SentinelEnv, state: SentinelState, effects: Sen
   state.epoch++;
   state.vote = { epoch: state.epoch, leader: env.self };
   state.votes = [env.self];
+  state.rivalVotes = new Map();
   delayNextFailover(env, state, effects);
   state.stage = 'votes';
   saveSentinelConfig(env, state, effects);
@@ -238,6 +248,7 @@ export function onIsMasterDownReply(
   if (state.stage === 'votes') {
     if (leader === env.self && epoch === state.epoch && !state.votes.includes(from))
       state.votes = [...state.votes, from];
+    if (leader !== env.self && epoch === state.epoch) state.rivalVotes.set(from, leader);
     countVotes(env, state, effects);
   } else if (isNewReport) advanceFailover(env, state, effects);
 }

@@ -34,6 +34,8 @@ export interface SentinelState {
   readonly downReports: Map<MachineId, number>;
   /** The Sentinels that voted for this one in its latest attempt to replace `master`, including itself. */
   votes: readonly MachineId[];
+  /** For each Sentinel that voted for another in that attempt, its candidate. Only explanations use this. */
+  rivalVotes: Map<MachineId, MachineId>;
   /** How far this Sentinel's own failover has got: it collects votes, and then promotes a replica. */
   stage: 'none' | 'votes' | 'promotion';
   /** In the promotion stage: the server that was told to become master, or NO_MACHINE until one is chosen. */
@@ -122,6 +124,7 @@ export function switchMaster(
     configEpoch,
     stage: 'none',
     votes: [],
+    rivalVotes: new Map(),
     chosen: NO_MACHINE,
     failoverStartUs: Number.NEGATIVE_INFINITY,
   });

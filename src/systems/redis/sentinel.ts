@@ -67,6 +67,7 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
       servers: new Map(),
       downReports: new Map(),
       votes: [],
+      rivalVotes: new Map(),
       stage: 'none',
       chosen: NO_MACHINE,
       failoverStartUs: Number.NEGATIVE_INFINITY,

@@ -57,7 +57,7 @@ export function describeCauses(
   const sentences = hasCitedCause ? [...replays, ...list] : [...list, ...replays];
   // The safer setting replaces none of the script's own, and does not merely complete a protection that the script set.
   const isDefaultToBlame = safer !== undefined && safer.replaced === '' && !safer.enablesProtection;
-  if (isDefaultToBlame) sentences.push(describeUnsafeDefault(safer));
+  if (isDefaultToBlame && safer.defaults !== '') sentences.push(describeUnsafeDefault(safer));
   if (reachedLimit) sentences.push(clause('the replay limit was reached, so the causes may be incomplete'));
   return sentences;
 }

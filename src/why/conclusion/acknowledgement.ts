@@ -153,8 +153,11 @@ function describeSmallQuorums(
   // "2", or "2 (LOCAL_QUORUM)" if the rule gives a consistency level.
   const formatSize = ({ facts: { level } }: Clause, nodes: readonly MachineId[]): string =>
     level === undefined ? `${nodes.length}` : `${nodes.length} (${level})`;
+  const [writeDc = '', readDc = ''] = [writeRule.facts['dc'], readRule.facts['dc']];
   const template =
-    'of {n} replicas, {w} had acknowledged the write and {r} answered the read, so the two sets need not overlap';
+    writeDc !== '' && readDc !== '' && writeDc !== readDc
+      ? 'of {n} replicas, {w} had acknowledged the write and {r} answered the read, and the two sets were in different data centres, {writeDc} and {readDc}'
+      : 'of {n} replicas, {w} had acknowledged the write and {r} answered the read, so the two sets need not overlap';
   const facts = { n: replicas.length, w: formatSize(writeRule, holders), r: formatSize(readRule, queried) };
-  return { ...writeRule, template, facts };
+  return { ...writeRule, template, facts: { ...facts, writeDc, readDc } };
 }

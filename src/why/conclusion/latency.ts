@@ -7,6 +7,7 @@ import type { Diagnosis, Slow } from '../diagnosis/diagnose.ts';
 import type { SegmentTotal } from '../facts/critical-path.ts';
 import type { Fault } from '../facts/fault-timeline.ts';
 import { findLeaderOutage } from '../facts/leaders.ts';
+import { lifeOf } from '../facts/run-facts.ts';
 import type { Obstacle } from '../facts/waits.ts';
 import { findLocalWait, findObstacle, isUnattached, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { IndexedRun } from '../indexed-run.ts';
@@ -16,6 +17,7 @@ import { claimsOf, clause } from '../text/clause.ts';
 import type { QuorumWait } from '../trace/quorum-waits.ts';
 import { collectQuorumWaits } from '../trace/quorum-waits.ts';
 import type { OperationToExplain } from '../types.ts';
+import { describeLeaderStop } from './cluster-state.ts';
 import { describeObstacles, describeWaitFor, nameWaiter } from './obstacles.ts';
 import { describeClientFailover, endOf, findClientObstacles, MAX_FAULTS, preventQuorum } from './waiting.ts';
 
@@ -58,27 +60,26 @@ export function describeLatency(diagnosis: Diagnosis, { leaderChanges }: Slow): 
   const claim: TimeClaim = { kind: 'time', op: input.op, tookUs };
 
   const roundTrips = describeRoundTrips(run, segments, claim);
-  if (roundTrips !== undefined) return [roundTrips];
+  if (roundTrips !== undefined) return [roundTrips, ...describeForwarding(run, input, tookUs)];
 
   const [largest] = segments;
   if (largest?.kind === 'link' && largest.us > tookUs * MOST) {
     const transit = describeTransit(run, input, largest, claim);
-    if (transit !== undefined) return [...describeClientFailover(run, input), transit];
+    if (transit !== undefined)
+      return [...describeClientFailover(run, input), transit, ...describeForwarding(run, input, tookUs)];
   }
 
   const obstacles = findSlowingObstacles(run, input, segments, tookUs);
   const duration = clause('{tookUs:time}', { tookUs }, claim);
   const took = clause('the operation took {duration:clause}', { duration });
   const outage = findAwaitedFailover(diagnosis, leaderChanges, obstacles, tookUs);
-  if (outage !== undefined) {
-    const facts = { took, command: outage.command, title: input.facts.leaderTitle, nodes: outage.nodes };
-    return [clause('{took:clause}: {command:command} had stopped the {title}, {nodes:nodes}', facts)];
-  }
+  if (outage !== undefined)
+    return [clause('{took:clause}: {stop:clause}', { took, stop: describeLeaderStop(input, outage) })];
 
   // "Waited 2 s for a" is true only if the wait lasted as long as the operation. Otherwise the duration stands apart.
   const isWholeTime = obstacles.every((obstacle) => accountsForWholeTime(obstacle, tookUs));
   const [cause, ...others] = describeWaitFor(run, obstacles, isWholeTime ? duration : undefined).slice(0, MAX_FAULTS);
-  if (cause === undefined) return [withLocalWait(run, input.op, took)];
+  if (cause === undefined) return [withLocalWait(run, input.op, took), ...describeForwarding(run, input, tookUs)];
   return [isWholeTime ? cause : clause('{took:clause}: {cause:clause}', { took, cause }), ...others];
 }
 
@@ -95,6 +96,30 @@ function describeRoundTrips(run: IndexedRun, segments: readonly SegmentTotal[], 
   return clause(template, { tookUs, roundTrips }, claim);
 }
 
+/** "a forwarded the write to the leader, d, in another site", if that message took a notable share of the time. */
+function describeForwarding(
+  run: IndexedRun,
+  { op, facts, outcome }: OperationToExplain,
+  tookUs: number,
+): readonly Clause[] {
+  const { index } = run;
+  const origin = lifeOf(facts, op)?.origin;
+  if (origin?.isExact !== true || facts.leadership.periodOf(origin.node, origin.row) === undefined) return [];
+  const message = index.causalChain(origin.row).find((row) => index.isBetweenMachines(row));
+  if (message === undefined || index.trace.machine(message) !== outcome?.node) return [];
+  if (run.timeUs(index.deliveryOf(message)) - run.timeUs(message) < tookUs * MIN_HOP_SHARE) return [];
+
+  const [node, leader] = [outcome.node, origin.node];
+  const site = facts.siteOf?.get(node) === facts.siteOf?.get(leader) ? '' : ', in another site';
+  return [
+    clause(`{node:node} forwarded the write to the {title}, {leader:node}${site}`, {
+      node,
+      leader,
+      title: facts.leaderTitle,
+    }),
+  ];
+}
+
 /** The fault that had stopped the leader, if the operation waited for a new one and no other fault held it up. */
 function findAwaitedFailover(
   { run, input }: Diagnosis,
@@ -103,7 +128,7 @@ function findAwaitedFailover(
   tookUs: number,
 ): Fault | undefined {
   if (leaderChanges.length === 0) return undefined;
-  const outage = findLeaderOutage(run, run.index.rowsOfOperation(input.op)[0] ?? 0);
+  const outage = findLeaderOutage(run, run.index.rowsOfOperation(input.op)[0] ?? 0, input.key);
   if (outage === undefined || obstacles.some(({ fault }) => fault.command !== outage.command)) return undefined;
 
   // A client can wait for a dead node long after the election is over.

@@ -11,9 +11,9 @@ import { HELD, type WriteLife } from './write-life.ts';
 export function isUnderway(run: IndexedRun, life: WriteLife, node: MachineId, row: number): boolean {
   const { index } = run.whole;
   const handler = handlerOfOrigin(run, life);
-  return listMessagesInFlight(run, life, node, row).some(
-    (message) => index.trace.op(message) === life.write.op || index.causalChain(message).includes(handler),
-  );
+  return listMessagesInFlight(run, life, node, row)
+    .filter((message) => index.trace.op(message) === life.write.op || index.causalChain(message).includes(handler))
+    .some((message) => !isAbandoned(run, message, row));
 }
 
 /**
@@ -25,7 +25,8 @@ export function mayHaveLeft(run: IndexedRun, life: WriteLife, node: MachineId, f
   const takeover = periods.find((period) => period.node === node && period.takeoverRow > fault.row);
   const inFlight = listMessagesInFlight(run, life, node, Math.min(last, takeover?.takeoverRow ?? last));
   const delivered = findDeliveredMessage(run, life, node) ?? [];
-  return inFlight.concat(delivered).some((message) => message < fault.row);
+  const viable = inFlight.filter((message) => !isAbandoned(run, message, fault.row));
+  return viable.concat(delivered).some((message) => message < fault.row);
 }
 
 /**
@@ -77,9 +78,23 @@ function listMessagesInFlight(run: IndexedRun, life: WriteLife, node: MachineId,
   const isInFlight = (message: number): boolean => {
     const end = Math.abs(index.deliveryOf(message));
     const endsLater = end === 0 ? run.context.facts.pendingCauses.includes(message) : end > row;
-    return endsLater && !lost.has(message) && faults.outages(node, index.trace.machine(message), row, row).length === 0;
+    const isBlocked = faults.outages(node, index.trace.machine(message), row, row).length > 0;
+    const hasStopped = faults.during(node, message, row).some(({ kind }) => kind === 'down' || kind === 'off');
+    return endsLater && !lost.has(message) && !isBlocked && !hasStopped;
   };
   return [...ofOrigin, ...ofWrite].filter((message) => mayCarry(run, life, message) && isInFlight(message));
+}
+
+/** True if the receiver had given up the connection of a message by `row`, as when it was pointed at another node. */
+function isAbandoned({ whole: { index }, context }: IndexedRun, message: number, row: number): boolean {
+  const [sender, receiver] = [index.trace.machine(message), index.trace.peer(message)];
+  // The sender goes on using the old connection until it hears from the receiver again.
+  const disconnection = context.facts.leadership.findDisconnection(receiver, sender, row);
+  if (disconnection === undefined) return false;
+  const deliveries = index
+    .messagesBetween(receiver, sender, disconnection, message)
+    .map((each) => index.deliveryOf(each));
+  return !deliveries.some((delivery) => delivery > 0 && delivery < message);
 }
 
 /** A message on a shared connection belongs to no operation, so it may carry any earlier write. */

@@ -46,12 +46,20 @@ export function titleOf(run: IndexedRun, leader: MachineId, row: number): string
   return isReplaced(run, leader, row) ? `old ${leaderTitle}` : leaderTitle;
 }
 
-/** The fault that had stopped the last leader, if no node leads at a row, or only a replaced one. */
-export function findLeaderOutage({ context: { facts }, faults }: IndexedRun, row: number): Fault | undefined {
+/**
+ * The fault that had stopped the last leader, if no node leads at a row, or only a replaced one. With a key, that is
+ * the key's last leader.
+ */
+export function findLeaderOutage(
+  { context: { facts }, faults }: IndexedRun,
+  row: number,
+  key?: string,
+): Fault | undefined {
   const promoted = facts.leadership.promotedAt(row);
   if (promoted !== undefined) return faults.on(promoted.node, ['down', 'off'], row);
 
-  const last = facts.leadership.periods.findLast((period) => period.row <= row);
+  const isOfKey = (node: MachineId): boolean => key === undefined || facts.replicasOf(key).includes(node);
+  const last = facts.leadership.periods.findLast((period) => period.row <= row && isOfKey(period.node));
   if (last === undefined || facts.leadership.leadersAt(row).length > 0) return undefined;
   return faults.on(last.node, ['down', 'off'], last.endRow);
 }
@@ -86,7 +94,7 @@ export function lacksFailover(run: IndexedRun, input: OperationToExplain): boole
   const { key = '', op, outcome } = input;
   const [leader, rival] = leadersOf(run, key, index.lastRow);
   const pause = leader !== undefined && rival === undefined ? faults.on(leader.node, ['paused']) : undefined;
-  const outage = findLeaderOutage(run, index.lastRow) ?? pause;
+  const outage = findLeaderOutage(run, index.lastRow, input.key) ?? pause;
   const startRow = index.rowsOfOperation(op)[0] ?? index.lastRow;
   if (outage === undefined || outage.row > startRow) return false;
 

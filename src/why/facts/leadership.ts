@@ -63,6 +63,13 @@ export class Leadership {
     return changes.some(({ row, upstream }) => row > first && row <= last && upstream?.isConnected === true);
   }
 
+  /** The last row before `row` in which a node lost or gave up a connection to `source`. */
+  findDisconnection(node: MachineId, source: MachineId, row: number): number | undefined {
+    const changes = this.upstreams.get(node)?.filter((change) => change.row < row) ?? [];
+    const isLinked = changes.map(({ upstream }) => upstream?.source === source && upstream.isConnected);
+    return changes.findLast((_, i) => isLinked[i - 1] === true && !isLinked[i])?.row;
+  }
+
   /**
    * The node's last period as leader, if it has followed no node between that and a row. So a primary that has crashed
    * keeps its role until it comes back as a replica.

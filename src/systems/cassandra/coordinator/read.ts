@@ -98,7 +98,7 @@ function answerLocally(
   level: ConsistencyLevel,
 ): void {
   const row = readLocalRow(env, state, effects, key);
-  if (effects.because !== undefined) explainReadResult(effects, [env.self], level, key, row);
+  if (effects.because !== undefined) explainReadResult(env, effects, [env.self], level, key, row);
   recordRead(effects, [env.self], row);
   effects.because?.(rules.localRead, { node: env.self, level });
   effects.reply(op, { kind: 'result', status: 'ok', value: rowValue(row) });
@@ -279,7 +279,7 @@ function collectResponse(
   // A purely local read says nothing about the latency of other replicas.
   if (task.contactedCount > 1 || from !== env.self) state.latency.add(env.monotonicUs() - task.startUs);
   if (effects.because !== undefined)
-    explainReadResult(effects, task.responded.slice(), task.level, task.key, task.fullRow);
+    explainReadResult(env, effects, task.responded.slice(), task.level, task.key, task.fullRow);
   finishRead(env, state, effects, task, task.fullRow);
 }
 

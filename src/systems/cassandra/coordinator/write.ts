@@ -7,6 +7,7 @@ import {
   countedReplicas,
   decidingDataCentre,
   localQuorum,
+  nameLocalDataCentre,
 } from '../consistency-levels.ts';
 import { OK_RESULT, unavailableError, writeTimeoutError } from '../errors.ts';
 import type { MutationMessage, PaxosCommit, QueryResult } from '../messages.ts';
@@ -229,6 +230,7 @@ function checkWriteProgress(
     if (task.replyTo.to !== 'nobody')
       effects.because?.(rules.levelReached, {
         level: task.level,
+        dc: nameLocalDataCentre(task.level, env.config.ring, env.self),
         have: counted.slice(),
         replicas: env.config.ring.replicas(task.message.key),
         ts: newestTimestamp(mutationRow(task.message)),
