@@ -60,6 +60,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['why/rule-coverage.', 'random'],
   ['why/safe-way-out.', 'random'],
   ['why/scenes/', 'random'],
+  ['why/site-drills/', 'random'],
   ['why/systems.', 'random'],
 ];
 

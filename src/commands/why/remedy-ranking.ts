@@ -24,7 +24,8 @@ export function rankRemedies(verified: readonly Remedy[], lastResort: Remedy | u
 /** True if a remedy restores the operation itself, and neither loses nor endangers a write. */
 export function isSafeRecovery(remedy: Remedy): boolean {
   return (
-    (remedy.isRedirection === true || ['retry', 'repair', 'wait', 'failover'].includes(remedy.kind)) && isSafe(remedy)
+    (remedy.isRedirection === true || ['retry', 'repair', 'wait', 'failover', 'recovery'].includes(remedy.kind)) &&
+    isSafe(remedy)
   );
 }
 

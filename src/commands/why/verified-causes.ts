@@ -12,6 +12,7 @@ import {
 import { parseCommands, repeatCommand } from './edit-statement.ts';
 import { isImprovement, type Observation, VariantJudge, type Verdict } from './judge-variant.ts';
 import { isAdministrative } from './observe-run.ts';
+import { describeCosts, listLaterEntries } from './prevention-costs.ts';
 import {
   defaultClientOf,
   defaultOf,
@@ -22,7 +23,7 @@ import {
 } from './suspect-settings.ts';
 import { collectSettings } from './system-facts.ts';
 import { entriesUntilResult, ReplayBudget, tryStatements } from './trial-run.ts';
-import { VariantRunner } from './variant-runs.ts';
+import { type VariantRun, VariantRunner } from './variant-runs.ts';
 
 // Finds the causes of a bad result by replaying the run without some *factors*: faults, administrative commands and
 // settings. A factor is *traced* if it is a command that the trace links to the result. judge-variant.ts gives each
@@ -278,14 +279,15 @@ class CauseSearch {
 
     for (const options of new Set([...enabling, ...forWrite, ...forRead])) {
       // The replay has `options` on `use`, and drops the script's own settings of the same names.
-      const overrides = this.factors.filter(({ setting }) => setting !== undefined && setting.name in options);
+      const overrides = listOverrides(this.factors, options);
       const replaced = listConflictingSettings(overrides, options);
       const changed = Object.keys(options).filter(
         (name) => options[name] !== (session.state.setup.options[name] ?? defaultOf(session, name)),
       );
       if (changed.length === 0 && replaced.length === 0) continue;
 
-      const verdict = yield* this.variants.judge(yield* this.runner.run(overrides, options));
+      const run = yield* this.runner.run(overrides, options);
+      const verdict = yield* this.variants.judge(run);
       if (!isImprovement(verdict)) continue;
 
       const defaults = changed.filter((name) => this.hadDefault(name));
@@ -299,6 +301,7 @@ class CauseSearch {
         enablesProtection: enabling.includes(options),
         isForBothQuorums: this.curesQuorumRead(verdict),
         effect: verdict.effect,
+        cost: durable.includes(options) ? yield* this.findCosts(options, run, verdict) : undefined,
       };
     }
     return undefined;
@@ -314,6 +317,23 @@ class CauseSearch {
     return (accepting.length > 0 ? accepting : entries).some((entry) =>
       [undefined, spec?.default].includes(collectSettings(session, entry, undefined).get(name)),
     );
+  }
+
+  /** `run` is the replay with `options`. If it ended before the last success, a longer one takes its place. */
+  private *findCosts(
+    options: Options,
+    run: VariantRun | undefined,
+    { kind }: Verdict,
+  ): Generator<void, string | undefined> {
+    const { session, observed } = this;
+    const { n } = observed.result;
+    const subjects = { explained: n, told: kind === 'unacknowledged' ? (observed.missedWrite ?? n) : n };
+    const later = listLaterEntries(session, n);
+    if (later.every((entry) => run?.numbers.has(entry.n))) return describeCosts(session, run, subjects);
+
+    const path = [...entriesUntilResult(session, n), ...later];
+    const overrides = listOverrides(listSettings(session, path, observed), options);
+    return describeCosts(session, yield* new VariantRunner(session, path, undefined).run(overrides, options), subjects);
   }
 
   private *verdictWithout(removed: readonly Factor[]): Generator<void, Verdict> {
@@ -382,6 +402,10 @@ function without<T>(items: readonly T[], removed: readonly T[]): readonly T[] {
 /** The numbers of the factors that are whole commands. */
 function commandsOf(factors: readonly Factor[]): readonly number[] {
   return factors.flatMap(({ setting, commands }) => (setting === undefined ? commands : []));
+}
+
+function listOverrides(factors: readonly Factor[], options: Options): readonly Factor[] {
+  return factors.filter(({ setting }) => setting !== undefined && setting.name in options);
 }
 
 /** The settings, as they were typed, whose values differ from those in `options`. */
