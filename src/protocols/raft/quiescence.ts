@@ -31,7 +31,12 @@ export function pendingRaftWork(env: RaftEnv, memory: RaftHost, canReach: CanRea
   let reached = 0;
   for (const peer of raft.voters) if (peer === env.self || canReach(peer)) reached++;
 
-  if (raft.role !== 'leader') return awaitsElection(env, raft, canReach, reached) ? 'election' : undefined;
+  if (raft.role !== 'leader') {
+    if (awaitsElection(env, raft, canReach, reached)) return 'election';
+    // The leader knows only that it has sent its commit index, not that the index has arrived.
+    const followsLeader = raft.lead !== NO_MACHINE && raft.voters.includes(env.self);
+    return followsLeader && raft.commit < lastIndex(raft.log) ? 'commit' : undefined;
+  }
   if (reached < majoritySize(raft.voters.length)) return 'step-down';
   if (raft.commit < lastIndex(raft.log)) return 'commit';
   return hasLaggingFollower(env, memory, canReach) ? 'replication' : undefined;
