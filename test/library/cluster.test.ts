@@ -191,8 +191,15 @@ describe('JSON rows', () => {
         },
       ],
       ...{ sides: [['a', 'b'], ['c']], faults: [{ n: 3, text: 'partition c' }], links: [], blocked: [] },
+      sites: [],
     });
     expect(c.state()).toStrictEqual(state);
+  });
+
+  it('state lists the sites with their supporting nodes', async () => {
+    const c = await cluster();
+    c.run('use kafka nodes=4 net="a b k1 | c k2"');
+    expect(c.state().sites.map((site) => site.join(' '))).toEqual(['a b k1', 'c k2', 'd k3']);
   });
 
   it('why has the causes and remedies that work', async () => {
