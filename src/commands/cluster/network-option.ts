@@ -1,3 +1,4 @@
+import { parseNameGroups } from '../../core/name-groups.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { parseDuration } from '../../core/units.ts';
@@ -61,24 +62,13 @@ export function parseNetwork(
 
 /** Parses `a b | c`, which may also be written as `partition` prints it: `{a b} | {c}`. */
 function parseSites(list: WordToken, names: readonly string[]): ClusterSetup['sites'] | Problem {
-  const sites = list.text.split('|').map((site) => site.match(/[^\s{}]+/g) ?? []);
   const span = sourceSpanOf(list);
-  const siteOf = new Map<string, readonly string[]>();
-  for (const site of sites) {
-    if (site.length === 0)
-      return new Problem('one of these sites is empty', 'name a node on both sides of each |', span);
-    for (const name of site) {
-      const earlier = siteOf.get(name);
-      if (earlier !== undefined)
-        return new Problem(
-          `node ${name} is ${earlier === site ? 'named twice' : 'in two sites'}`,
-          'name each node once',
-          span,
-        );
-      siteOf.set(name, site);
-    }
-  }
-  return findUnknownNode(list, sites.flat(), names) ?? sites;
+  const sites = parseNameGroups(list.text.replace(/[{}]/g, ' '), {
+    empty: () => new Problem('one of these sites is empty', 'name a node on both sides of each |', span),
+    repeated: (name, first, site) =>
+      new Problem(`node ${name} is ${first === site ? 'named twice' : 'in two sites'}`, 'name each node once', span),
+  });
+  return isProblem(sites) ? sites : (findUnknownNode(list, sites.flat(), names) ?? sites);
 }
 
 function findUnknownNode(value: WordToken, typed: readonly string[], names: readonly string[]): Problem | undefined {

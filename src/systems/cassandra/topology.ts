@@ -1,5 +1,6 @@
 import type { MachineId } from '../../core/ids.ts';
-import { Problem } from '../../core/problem.ts';
+import { parseNameGroups } from '../../core/name-groups.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
 import { TokenRing } from '../../protocols/token-ring.ts';
 
 type DataCentres = readonly (readonly MachineId[])[];
@@ -54,22 +55,21 @@ export function dataCentreName(dc: number): string {
 /** Parses `dc="a b c | d e f"`. Without the option, all nodes are in one data centre. */
 export function parseDataCentres(text: string | undefined, names: readonly string[]): DataCentres | Problem {
   if (text === undefined) return [names.map((_, node) => node)];
-  const groups = text.split('|').map((group) => group.split(/[\s,]+/).filter((name) => name !== ''));
   const remedy = 'list each node once, as in: use cassandra nodes=6 dc="a b c | d e f"';
-  const assigned = new Map<string, number>();
-  for (const [dc, group] of groups.entries()) {
-    const here = dataCentreName(dc);
-    if (group.length === 0) return new Problem(`data centre ${here} has no nodes`, remedy);
-    for (const name of group) {
-      if (!names.includes(name)) return new Problem(`dc lists "${name}", which is not a node of this cluster`, remedy);
-      const earlier = assigned.get(name);
-      if (earlier === dc) return new Problem(`node ${name} is listed twice in ${here}`, remedy);
-      if (earlier !== undefined)
-        return new Problem(`node ${name} is in two data centres, ${dataCentreName(earlier)} and ${here}`, remedy);
-      assigned.set(name, dc);
-    }
-  }
-  const missing = names.find((name) => !assigned.has(name));
+  const groups = parseNameGroups(text, {
+    empty: (dc) => new Problem(`data centre ${dataCentreName(dc)} has no nodes`, remedy),
+    repeated(name, first, dc) {
+      const here = dataCentreName(dc);
+      if (first === dc) return new Problem(`node ${name} is listed twice in ${here}`, remedy);
+      return new Problem(`node ${name} is in two data centres, ${dataCentreName(first)} and ${here}`, remedy);
+    },
+  });
+  if (isProblem(groups)) return groups;
+
+  const listed = groups.flat();
+  const unknown = listed.find((name) => !names.includes(name));
+  if (unknown !== undefined) return new Problem(`dc lists "${unknown}", which is not a node of this cluster`, remedy);
+  const missing = names.find((name) => !listed.includes(name));
   if (missing !== undefined) return new Problem(`node ${missing} is in no data centre`, remedy);
   return groups.map((group) => group.map((name) => names.indexOf(name)));
 }
