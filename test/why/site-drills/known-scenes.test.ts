@@ -11,9 +11,10 @@ describe('a remedy that loses data gives way to a failover that does not', () =>
     [`${CLUSTER}; powerloss a b c; wait 30s; ana@d: read cart`],
     [`${CLUSTER}; powerloss a b c; wait 30s; set order 2 @a`],
     [`${CLUSTER}; crash a b c; set order 2`],
+    [`${CLUSTER}; pause f; powerloss a b c; wait 30s; ana@d: set order 2`],
   ])('%s', (script) => {
     const { remedies, values } = followAdvice(script, 'wait 1m; read x');
-    expect(remedies.map(({ command }) => command)).toEqual([expect.stringMatching(/^failover @d/)]);
+    expect(remedies.map(({ command }) => command)).toEqual([expect.stringMatching(/^(resume; )?failover @d/)]);
     expect(values).toEqual(['1']);
   });
 });
