@@ -53,6 +53,7 @@ export const hbase: System = {
   hasLeader: true,
   leaderTitle: 'primary',
   auxiliaryNodes: Object.keys(AUXILIARY_NODES),
+  arbiters: ['zk'],
   options,
   operations,
   guarantees: [

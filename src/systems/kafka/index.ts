@@ -33,6 +33,7 @@ export const kafka: System = {
   isVoter: (node, config) => !isBroker(node, config),
   auxiliaryNodes: CONTROLLER_NAMES,
   auxiliaryLabel: 'controllers',
+  arbiters: CONTROLLER_NAMES,
   options,
   operations,
   tools,

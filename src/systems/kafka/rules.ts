@@ -126,7 +126,8 @@ export const rules = defineRules({
   leaderWithoutController: {
     effect: 'noted',
     template: '{node:node} remains the leader with its last in-sync set, because it has no controller',
-    summary: 'without an active controller, {node:node} could neither shrink the in-sync set nor learn of a new leader',
+    summary:
+      'out of contact with any active controller, {node:node} could neither shrink the in-sync set nor learn of a new leader',
     decides: NO_CONTROLLER,
     caption: null,
   },
