@@ -111,6 +111,17 @@ it('blames no earlier fault for what a new member lacks', () => {
   expect(answer).toContain('f caught up on `set x 1` (command 2).');
 });
 
+it('gives the values of the key whose write was lost', () => {
+  const script = 'mongodb; set x 1; partition a; set x 2 w=1; wait 30s; bo@b: set y 1; heal; settle';
+  expect(why(script)).toContain('x is now 1 on every replica');
+});
+
+it('does not put a slow repair down to a connection that had long recovered', () => {
+  const script =
+    'cassandra nodes=9 dc="a b c | d e f | g h i" net=wan; set x 1; settle; partition a b c; wait 4h; bo@d: set x 3; heal; wait 1m; repair';
+  expect(why(script)).not.toContain('still recovering');
+});
+
 it('names the settings that hold up a commit, and not one that refused an earlier attempt', () => {
   const settings =
     'super_read_only=ON rpl_semi_sync_source_enabled=ON rpl_semi_sync_source_wait_for_replica_count=2 rpl_semi_sync_source_timeout=1d';

@@ -172,7 +172,8 @@ function describeTransit(
   const earlierCut = faults
     .onLink(run.linkEndpoint(from, to, input.op), run.linkEndpoint(to, from, input.op), 0, index.lastRow)
     .findLast(({ kind, command }) => kind === 'cut' && run.context.findings?.causes.includes(command));
-  if (obstacle === undefined && earlierCut !== undefined) {
+  // An operator's command, such as `repair`, may be slower after a cut only because it has more to copy.
+  if (obstacle === undefined && earlierCut !== undefined && !input.facts.adminCommands.includes(input.op)) {
     const template =
       'the operation took {tookUs:time}: the connection between {ends:clause} was still recovering from {command:command}';
     return clause(template, { ...facts, command: earlierCut.command }, claim);
