@@ -56,6 +56,7 @@ const cluster: fc.Arbitrary<ClusterOverview> = fc
       nodes: named,
       waits: [],
       roundTripUs: 1000,
+      sites: [['n1'], named.map(({ name }) => name)].map((names) => ({ nodes: names, roundTripUs: 1000 })),
       slowLinks: [],
       clients: Array.from({ length: clients }, (_, i) => ({ name: i === 0 ? 'you' : `alice${i}`, home: 'n1' })),
       sides,
@@ -105,6 +106,7 @@ describe('the cluster map', () => {
     ],
     waits: [],
     roundTripUs: 1000,
+    sites: [],
     slowLinks: [],
     clients: [
       { name: 'you', home: 'a' },
