@@ -207,7 +207,9 @@ export function followersOf(leader: Machine, all: readonly Machine[], probe: Lea
 /** The part of a handler's environment that a failure detector reads. */
 export type DetectorEnv<C> = Pick<Env<unknown, C>, 'self' | 'config' | 'monotonicUs' | 'activeUs' | 'connected'>;
 
-/** Lets `inspect` ask a process's failure detector. It cannot see the network, so a crash always resets a connection. */
+/**
+ * Lets `inspect` ask a process's failure detector. It cannot see the network, so a crash always resets a connection.
+ */
 export function createDetectorEnv<C>(
   machine: Machine,
   process: string,

@@ -20,9 +20,15 @@ const HTML_MARK =
 /** A link definition that serves as a comment, and the notes of reveal.js and Pandoc. */
 const LINE_MARK = /\[(?:\/\/|comment)\]: *(?:#|<>)|notes?:(?=\s*?$)|:{3,} *(?:\{[^{}\n]*\.)?notes(?![\w-])/;
 const QUOTES_AND_LISTS = /(?:[ \t>]|[-+*] |\d+[.)] )*/;
-/** The start of a note or comment, unless it is quoted in backticks or has a meaning. A backslash excuses only a comment. */
+/**
+ * The start of a note or comment, unless it is quoted in backticks or has a meaning. A backslash excuses only a
+ * comment.
+ */
 const OPENING = /(?=<)(?<![\s(]`+)(?:<!--[\s>#]*notes?:|(?<!\\)<!--(?!\s*(?:word|fit\b|claim:|=)))/.source;
-/** If text follows a note on its line, its `-->` may be an arrow, and the intended end may be anywhere before the next note. */
+/**
+ * If text follows a note on its line, its `-->` may be an arrow, and the intended end may be anywhere before the next
+ * note.
+ */
 const NOTE = new RegExp(String.raw`${OPENING}.*?(?:--\\?>|$)(?:[ \t]*(?=\S).*?(?=${OPENING}|$))?`, 'gis');
 const FENCE = /^[ \t>#*+\d.)-]*(`{3,}|~{3,}(?!~))[^`\n]*$.*?^[ \t>#]*\1/gms;
 

@@ -8,7 +8,9 @@ import { type ClusterSetup, listSites, machineNamesOf, type SessionState } from 
 
 type Setup = Omit<ClusterSetup, 'seed'>;
 
-/** The value of `net=` for the cluster `own`. As in a script, a name that it lacks stands for the node at that position. */
+/**
+ * The value of `net=` for the cluster `own`. As in a script, a name that it lacks stands for the node at that position.
+ */
 export function translateNetwork(baseline: Setup, own: Setup): string {
   const ownNames = machineNamesOf(own);
   const translateNode = (name: string): string | undefined => {

@@ -47,8 +47,8 @@ export function useFollowReading(page: RefObject<HTMLElement | null>, result: Pa
     ]);
   }, [page, part, index, staysPut, resultText]);
 
-  // Answering removes or disables the focused control, so focus moves to the last part, or stays at an earlier question.
-  // The focus is read during rendering, while that control is still in the page.
+  // Answering removes or disables the focused control, so focus moves to the last part, or stays at an earlier
+  // question. The focus is read during rendering, while that control is still in the page.
   const focused = document.activeElement;
   const hadFocus = page.current?.contains(focused) === true;
   const passedPart = focused?.closest<HTMLElement>('[data-passed=true]');
