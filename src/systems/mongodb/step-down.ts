@@ -41,14 +41,20 @@ export function onStepDown(
   effects.timer(mongodTimers.stepDown, 0, CATCH_UP_US, CATCH_UP_US);
 }
 
-function hasCaughtUp({ log, positions, commit }: MemberState, peer: MachineId): boolean {
-  return commit === log.length && positions.get(peer)?.applied === log.length;
+/** True if a majority that includes `peer` has applied the last entry. It need not be durable. */
+function hasCaughtUp({ config, self }: MongoEnv, { log, positions }: MemberState, peer: MachineId): boolean {
+  const upToDate = config.dataNodes.filter((node) => node === self || positions.get(node)?.applied === log.length);
+  return upToDate.includes(peer) && upToDate.length >= config.writeMajority;
 }
 
 export function tryCompleteStepDown(env: MongoEnv, member: MemberState, effects: MongoEffects): void {
   const { pendingStepDown, term } = member;
   if (pendingStepDown === undefined) return;
-  const successor = findPeerByHeartbeat(env, member, ({ electable }, peer) => electable && hasCaughtUp(member, peer));
+  const successor = findPeerByHeartbeat(
+    env,
+    member,
+    ({ electable }, peer) => electable && hasCaughtUp(env, member, peer),
+  );
   if (successor === NO_MACHINE && !pendingStepDown.force) return;
   member.pendingStepDown = undefined;
   member.frozenUntilUs = env.monotonicUs() + FREEZE_PERIOD_US;
@@ -64,7 +70,7 @@ export function abortStepDown(env: MongoEnv, member: MemberState, effects: Mongo
   if (member.pendingStepDown === undefined) return;
   const frozen = env.peers.filter((peer) => {
     const heartbeat = member.lastHeartbeats.get(peer);
-    return heartbeat?.role === 'secondary' && !heartbeat.electable && hasCaughtUp(member, peer);
+    return heartbeat?.role === 'secondary' && !heartbeat.electable && hasCaughtUp(env, member, peer);
   });
   if (frozen.length === 0) effects.because?.(rules.noSuccessor, { node: env.self });
   else effects.because?.(rules.successorFrozen, { node: env.self, frozen, limit: FREEZE_PERIOD_US });
