@@ -16,6 +16,8 @@ const DATABASE_IN_ADDRESS = /[^/]\/(\w+)$/;
 const EVAL_ARGUMENT = /--eval[\s=]+(?:"(?:\\.|[^"\\])*"|'[^']*')/g;
 /** Captures `setup.js` in `mongosh --quiet setup.js`. */
 const SCRIPT_ARGUMENT = /(?:^|[\s:/])mongo(?:sh)?\s(?:.*\s)?["']?([\w.-]+\.(?:js|mongodb))["']?(?:\s|$)/i;
+/** `mongosh --host b`, perhaps after a client's name or a path. */
+const SHELL_WITHOUT_QUERY = /^(?:[^(]*[\s:/])?mongo(?:sh)?(?:\s[^(]*)?$/i;
 
 /** Forms ignore case and quotes, but JavaScript does not. */
 function checkQueries(queries: readonly string[]): Problem | undefined {
@@ -69,6 +71,12 @@ function noteUnreadScript(command: string): string | undefined {
   return file && `The file ${file} was not read or run. Its name is assumed to be that of the database.`;
 }
 
+/** A real shell keeps its direct connection, whereas our client has none to keep. */
+function noteOpenShell(command: string): string | undefined {
+  if (!SHELL_WITHOUT_QUERY.test(command)) return undefined;
+  return 'Later commands still go through the driver, which looks for the primary. A real shell stays with this member: for that, end each command with @NODE.';
+}
+
 const WRITE_CONCERN = 'writeConcern: {w: <w> [, j: <j>] [, wtimeout: <n>]}';
 const WRITE_OPTIONS = '@<host> w=<w> j=<j> wtimeout=<n>';
 const READ = 'read <key> @<host> readConcern=<level> readPreference=<mode>';
@@ -106,7 +114,7 @@ const legacyShell: Tool = {
   // A host or a URL, but not a replica set with its members, as in `rs0/a,b`.
   flagLimits: { '--host': { value: /^[^/]*$|:\/\// } },
   checkQueries,
-  noteOn: noteUnreadScript,
+  noteOn: (command) => noteUnreadScript(command) ?? noteOpenShell(command),
   otherwise: 'set, read, delete, cas, stepdown, config, state',
   forms: [
     { typed: 'rs.stepDown([60 [, 10]])', runs: 'stepdown @<host>', check: checkDirect },
@@ -122,7 +130,11 @@ const legacyShell: Tool = {
       variant: noteWrongCase,
     },
     ...COLLECTION_FORMS.map((form) => ({ ...form, variant: noteWrongCase, check: checkCollection })),
-    { typed: 'rs.freeze ...', nearest: 'pause <node>', note: 'a secondary cannot be kept from standing for election' },
+    {
+      typed: 'rs.freeze ...',
+      remedy: 'leave it out; only stepdown freezes a member, for 60 s',
+      note: 'a secondary cannot be kept from standing for election',
+    },
     {
       typed: 'rs.stepDown ...',
       nearest: 'stepdown <host>',
