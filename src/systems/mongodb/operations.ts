@@ -106,6 +106,7 @@ export const operations: readonly OperationSpec[] = [
     example: 'stepdown',
     buildRequest,
     hunt: true,
+    deposesLeader: true,
   },
 ];
 
@@ -119,7 +120,11 @@ export function alternatives(
   if (call.kind === 'admin') return outcome.status === 'fail' ? [{ wait: '1m' }] : [];
 
   const others = alternativesOnOtherNodes(call, outcome, nodes);
-  if (call.kind !== 'read') return [...others, { options: { w: '1' }, caveat: 'may be rolled back' }];
+  if (call.kind !== 'read') {
+    const majority: AlternativeCommand = { options: { w: 'majority' }, caveat: 'waits only for a majority' };
+    const isOtherConcern = !/^(?:0|1|majority)$/i.test(call.options['w'] ?? 'majority');
+    return [...others, ...(isOtherConcern ? [majority] : []), { options: { w: '1' }, caveat: 'may be rolled back' }];
+  }
   if (outcome.status === 'ok')
     return [{ options: { readConcern: 'linearizable', readPreference: undefined } }, ...others];
   return alternativesToFailedRead(call.options, others);
