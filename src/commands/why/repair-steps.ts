@@ -30,15 +30,31 @@ export function listServerStates(state: SessionState): ServerStates {
   return { up, followers, down, wiped };
 }
 
+/** The servers that are down, except removed ones and wiped ones that must be replaced or restored from a backup. */
+function listRestartable(state: SessionState): readonly string[] {
+  const { down, wiped } = listServerStates(state);
+  const excluded = state.system.diskLoss?.startFailure === undefined ? [] : wiped;
+  return down.filter((name) => !excluded.includes(name) && state.world.machines[state.nodeId(name)]?.removed !== true);
+}
+
+/** A bare `restart` would also start a wiped etcd member, which votes with an empty log if it reaches no peer. */
+function restartCommandFor(state: SessionState): string | undefined {
+  const hasWiped = state.world.machines.some(({ isWiped, removed }) => isWiped && !removed);
+  if (!hasWiped || state.system.diskLoss?.startFailure === undefined) return 'restart';
+  const names = listRestartable(state);
+  return names.length === 0 ? undefined : `restart ${names.join(' ')}`;
+}
+
 /** The commands that let these nodes reach each other again. */
 export function listRepairsBetween(session: SessionInternals, names: readonly string[]): readonly Statement[] {
   const { network, machines } = session.state.world;
   const nodes = names.map((name) => session.state.nodeId(name));
   const isPartitioned = nodes.some((node) => nodes.some((peer) => peer !== node && !network.areConnected(node, peer)));
   const isAnyDown = nodes.some((node) => machines[node]?.up === false);
+  const restart = isAnyDown ? restartCommandFor(session.state) : undefined;
   return [
     ...(isPartitioned ? parseCommands(session, 'heal') : []),
-    ...(isAnyDown ? parseCommands(session, 'restart') : []),
+    ...(restart === undefined ? [] : parseCommands(session, restart)),
   ];
 }
 
@@ -102,7 +118,7 @@ function repairCommandFor(state: SessionState, { kind, nodes }: BlamedFault): st
     case 'down':
     case 'off':
       // A higher id is that of a client, which `restart` does not start.
-      return nodes.some((node) => node >= state.nodes.length) ? undefined : 'restart';
+      return nodes.some((node) => node >= state.nodes.length) ? undefined : restartCommandFor(state);
     case 'paused':
       return `resume ${names.join(' ')}`;
     case 'slow':
@@ -122,7 +138,7 @@ function repairCommandFor(state: SessionState, { kind, nodes }: BlamedFault): st
 /** Restarts one crashed node, or all but one. Where an operator attaches the replicas, they are then pointed at the leader. */
 export function listPartialRestarts(session: SessionInternals): readonly (readonly Statement[])[] {
   const { state } = session;
-  const { down } = listServerStates(state);
+  const down = listRestartable(state);
   const leader = findCurrentLeader(session);
   // The first node leads at the start, so it is the one most likely to need leaving out.
   const singles = down.toReversed().map((name) => [name]);

@@ -14,7 +14,7 @@ import type { DiskLoss, StartFailure } from '../system.ts';
 export const diskLoss: DiskLoss = {
   process: 'etcd',
   recovery: (node) =>
-    `replace it while a majority runs:  \`member remove ${node}\`, then \`member add\` with a new name. If the majority is lost for good, restart a survivor with \`force-new-cluster=true\``,
+    `replace it while a majority runs: \`member remove ${node}\`, then \`member add\` with a new name. If the majority is lost for good, restart a survivor with \`force-new-cluster=true\``,
   startFailure({ self }, peers, options, config) {
     const [peer] = peers;
     const initialMembers = initialCluster(self, config as EtcdConfig, options);
