@@ -201,6 +201,7 @@ function describeTarget(state: SessionState, values: ToolTarget['values'], clien
     stagedSettings: state.stagedOptions,
     inTransaction: state.clients.get(client)?.txn !== undefined,
     values,
+    servers: listCurrentServers(state),
     inspect: (name = '') => (state.nodes.includes(name) ? inspectNode(state, state.nodeId(name)) : undefined),
   };
 }
@@ -271,7 +272,7 @@ export function checkToolNode({ tool, place }: Statement, state: SessionState): 
   if (tool.endpoints !== undefined && !namesEveryServer(tool.endpoints, state))
     return new Problem(
       'a simulated client knows either one endpoint or all of them',
-      `name one node, or all of ${state.servers.join(',')}`,
+      `name one node, or all of ${listCurrentServers(state).join(',')}`,
       place,
     );
   if (tool.node !== undefined && !state.nodes.includes(tool.node))
@@ -290,6 +291,15 @@ export function toolNoteOf({ tool }: Statement, outcome: ResultRecord['outcome']
   return [tool.successNote, tool.note].join(' ').trim();
 }
 
-function namesEveryServer(endpoints: readonly string[], { servers }: SessionState): boolean {
-  return [...new Set(endpoints)].sort().join() === servers.toSorted().join();
+function namesEveryServer(endpoints: readonly string[], state: SessionState): boolean {
+  const areKnown = endpoints.every((name) => state.servers.includes(name));
+  return areKnown && listCurrentServers(state).every((name) => endpoints.includes(name));
+}
+
+/** A removed server counts until it has stopped, because it may still answer a client. */
+function listCurrentServers(state: SessionState): readonly string[] {
+  return state.servers.filter((name) => {
+    const machine = state.world.machines[state.nodeId(name)];
+    return machine?.removed !== true || machine.up;
+  });
 }

@@ -7,15 +7,20 @@ import type { Tool, ToolForm, ToolTarget } from '../system.ts';
 // refused, with a suggestion. Just before a form runs, its `check` may refuse it, and its `variant` may add a note.
 // Both receive the `values` of the placeholders and flags: `--peer-urls` gives `peerUrls`.
 
+/** Captures the host of a peer URL with the default port. */
+const PEER_URL = /^https?:\/\/([^:]+):2380$/;
+
 /** Says what the real etcdctl would require of a command that runs here all the same. */
 function listSpellingNotes(
   command: string,
-  { peerUrls, consistency = 'l', format, value = '' }: ToolTarget['values'],
+  { name, peerUrls, consistency = 'l', format, value = '' }: ToolTarget['values'],
 ): readonly string[] {
   const addsMember = command.startsWith('member add');
   const notes: string[] = [];
   if (addsMember && !/^https?:\/\//.test(peerUrls ?? ''))
     notes.push('The real etcdctl needs --peer-urls=http://HOST:2380.');
+  else if (addsMember && PEER_URL.exec(peerUrls ?? '')?.[1] !== name)
+    notes.push('The peer URL is assumed to be right. With a wrong one, a real member counts but cannot start.');
   if (!addsMember && peerUrls !== undefined) notes.push('The real etcdctl has no --peer-urls for this command.');
   if (!/^[ls]$/.test(consistency)) notes.push('The real etcdctl accepts only l or s for --consistency.');
   if (format === 'table' && !/^(?:member list|endpoint)/.test(command))
@@ -31,6 +36,15 @@ function withSpellingNotes(form: ToolForm): ToolForm {
     return notes.length === 0 ? undefined : { note: [form.note ?? '', ...notes].join(' ').trim() };
   };
   return { ...form, variant };
+}
+
+function checkPeerUrl({ values: { name, peerUrls = '' }, servers }: ToolTarget): Problem | undefined {
+  const [, host = ''] = PEER_URL.exec(peerUrls) ?? [];
+  if (host === name || !servers.includes(host)) return undefined;
+  return new Problem(
+    `that peer URL belongs to ${host}, and real etcd refuses a URL that a member has`,
+    `use --peer-urls=http://${name}:2380, or remove ${host} first if ${name} replaces it`,
+  );
 }
 
 function checkStopped(target: ToolTarget): Problem | undefined {
@@ -86,6 +100,7 @@ export const tools: readonly Tool[] = [
         typed: 'member add <name>',
         runs: 'member add <name> @<host> driver=etcdctl',
         successNote: 'This also starts the new member.',
+        check: checkPeerUrl,
       },
       {
         typed: 'member remove <name>',
