@@ -24,6 +24,7 @@ const SERVER_SETTINGS = {
 };
 const SENTINEL_SETTINGS = { quorum: POSITIVE, 'down-after-milliseconds': POSITIVE, 'failover-timeout': POSITIVE };
 
+const CONFIG_SET_NOTE = `${CLUSTER_WIDE_NOTE} It also survives a restart, for which real Redis needs CONFIG REWRITE.`;
 const CONDITIONAL_WRITES =
   'for a conditional write, use cas on etcd; section 9.6 of the book shows a Redis lock lost at failover';
 
@@ -146,12 +147,12 @@ export const tools: readonly Tool[] = [
         typed: 'CONFIG SET appendfsync <setting>',
         when: (settings) => (settings['appendonly'] ?? settings['appendfsync']) === undefined,
         runs: 'config appendfsync=<setting> appendonly=no',
-        note: CLUSTER_WIDE_NOTE,
+        note: CONFIG_SET_NOTE,
       },
       {
         typed: 'CONFIG SET <name> <setting>',
         runs: 'config <name>=<setting>',
-        ...withNote(CLUSTER_WIDE_NOTE, needsSettingOf(SERVER_SETTINGS)),
+        ...withNote(CONFIG_SET_NOTE, needsSettingOf(SERVER_SETTINGS)),
       },
       {
         typed: 'SENTINEL SET <master> <name> <setting>',
@@ -179,10 +180,11 @@ export const tools: readonly Tool[] = [
       // The remaining forms do not run. They name the nearest command, or a remedy.
       {
         typed: 'CLUSTER FAILOVER ...',
-        nearest: 'failover @<node> takeover=true',
-        note: 'only the TAKEOVER form, which skips the vote, is simulated',
+        remedy: 'failover @<node> takeover=true can lose acknowledged writes, so stop writing and settle first',
+        note: 'only the TAKEOVER form, which neither holds a vote nor waits for the replica, is simulated',
       },
-      { typed: 'FAILOVER TO|ABORT|TIMEOUT ...', nearest: 'failover' },
+      { typed: 'FAILOVER ABORT', remedy: 'resume or reconnect the replica, so that the failover can finish' },
+      { typed: 'FAILOVER TO|TIMEOUT ...', nearest: 'failover' },
       {
         typed: 'WAIT <n> <ms>',
         nearest: 'set KEY VALUE wait=<n> timeout=DURATION',
@@ -214,7 +216,11 @@ export const tools: readonly Tool[] = [
       { typed: 'DEL <key> ...', nearest: 'delete <key> @<host>' },
       { typed: 'SHUTDOWN ...', nearest: 'crash <node>', note: 'a clean shutdown is not simulated' },
       { typed: 'BGSAVE|BGREWRITEAOF ...', nearest: 'config appendonly=yes' },
-      { typed: 'CONFIG GET|SET|REWRITE ...', nearest: 'config NAME=VALUE, or config to list the settings' },
+      {
+        typed: 'CONFIG REWRITE',
+        remedy: 'settings survive a restart anyway; a role set by REPLICAOF or FAILOVER does not, so set it again',
+      },
+      { typed: 'CONFIG GET|SET ...', nearest: 'config NAME=VALUE, or config to list the settings' },
       { typed: 'FLUSHALL|FLUSHDB ...', nearest: 'reset' },
       {
         typed: 'MULTI|EXEC|WATCH|EVAL ...',
