@@ -288,7 +288,7 @@ function promoteBestReplica(env: SentinelEnv, state: SentinelState, effects: Sen
   const best = selectBestReplica(state);
   if (best === NO_MACHINE) {
     effects.because?.(rules.noCandidate, { node: env.self });
-    state.stage = 'none';
+    abandonPromotion(env, state, effects);
     return;
   }
 
@@ -306,12 +306,18 @@ function promoteBestReplica(env: SentinelEnv, state: SentinelState, effects: Sen
   effects.timer(sentinelTimers.tick, 0, ...PROMOTION_WAIT_US);
 }
 
+/** Another failover may start after the retry delay. One that an operator asked for must not end unnoticed. */
+function abandonPromotion({ self }: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
+  state.stage = 'none';
+  if (!isMasterDown(state))
+    effects.announce?.('failover', `the Sentinel on ${nodeReference(self)} gave up the failover`);
+}
+
 /** If the chosen server reports the master role, reconfigures the other replicas and notifies the Sentinels. */
 function finishPromotion(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
   const { servers, chosen } = state;
   if (servers.get(chosen)?.info?.isMaster !== true) {
-    // The replica was not promoted. Another failover may start after the retry delay.
-    state.stage = 'none';
+    abandonPromotion(env, state, effects);
     return;
   }
 
