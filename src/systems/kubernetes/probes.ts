@@ -264,7 +264,11 @@ function probeKubelets(machines: readonly Machine[], config: KubeConfig): readon
 
     const isCacheBehind = informer.rv < store.rev;
     if (!isCacheBehind) return [];
-    return runningContainersOf(machine).flatMap(({ pod, uid }): readonly ProbedReason[] => {
+    // A pod that has a namesake on another worker comes first, because a StatefulSet should never run one twice.
+    const hasNamesake = ({ pod }: Container): boolean =>
+      workersOf(machines, config).some((other) => other !== machine && runsPod(other, pod));
+    const containers = runningContainersOf(machine).toSorted((a, b) => +hasNamesake(b) - +hasNamesake(a));
+    return containers.flatMap(({ pod, uid }): readonly ProbedReason[] => {
       const cached = informer.items.get(`pods/${pod}`);
       const current = readObject<Pod>(store, `pods/${pod}`);
       const isWantedByKubelet = cached?.uid === uid && !(cached.object as Pod).deleting;

@@ -83,14 +83,22 @@ export const tools: readonly Tool[] = [
     otherwise: 'apply, get, scale, delete, cordon, drain, state',
     forms: [
       { typed: 'create deployment|deploy <name> ...', nearest: 'apply <name> replicas=COUNT image=IMAGE @<host>' },
-      { typed: 'create|run|edit|patch|expose ...', nearest: 'apply NAME replicas=COUNT image=IMAGE @<host>' },
+      { typed: 'create|run|expose ...', nearest: 'apply NAME replicas=COUNT image=IMAGE @<host>' },
+      {
+        typed: 'edit|patch ...',
+        remedy: 'change a Deployment or StatefulSet with apply, and a node with cordon or uncordon',
+      },
       { typed: 'set image ...', nearest: 'apply NAME image=IMAGE @<host>' },
       { typed: 'describe <type> [<object>]', nearest: 'get <type> <object> -o wide @<host>' },
-      { typed: 'rollout status|history ...', nearest: 'get deployments @<host>' },
+      { typed: 'rollout status|history ...', nearest: 'get deployments, or get statefulsets' },
       { typed: 'rollout ...', nearest: 'apply NAME image=IMAGE @<host>' },
       { typed: 'exec|port-forward ...', nearest: 'curl NAME@NODE' },
       { typed: 'wait ...', nearest: 'settle' },
-      { typed: 'taint ...', nearest: 'cordon NODE, or drain NODE' },
+      {
+        typed: 'taint ...',
+        remedy:
+          'use cordon, uncordon or drain; for out-of-service, check that the node is off, then drain NODE --grace-period=0',
+      },
       { typed: 'logs|top|events|cluster-info ...', nearest: 'state NODE, or why' },
       { typed: 'config use-context|set-cluster ...', nearest: 'as <client>@NODE' },
     ],

@@ -163,7 +163,9 @@ function explainDeletion(
 ): void {
   const { op } = effects;
   const [evicted] = podsToEvict;
-  if (step === 'evict' && evicted !== undefined && !(evicted.object as Pod).deleting)
+  if (step === 'evict' && evicted !== undefined && request.force)
+    effects.because?.(kubectlRules.forceDeleted, { op, newestPod: objectNameOf(evicted.key) });
+  else if (step === 'evict' && evicted !== undefined && !(evicted.object as Pod).deleting)
     effects.because?.(kubectlRules.drained, { op, pod: objectNameOf(evicted.key), podUid: evicted.uid });
   else if (request.verb === 'delete' && resource === 'pods' && !request.force)
     effects.because?.(kubectlRules.deletionRequested, { op, pod: request.name, podRevision: rv });

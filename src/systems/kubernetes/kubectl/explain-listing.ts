@@ -23,7 +23,10 @@ export function explainListing(
   }
   if (resource !== 'pods') return;
   const pods = items as readonly StoredObject<Pod>[];
-  const unhealthy = pods.find(({ object }) => object.deleting) ?? pods.find(({ object }) => !object.ready);
+  const terminating = pods.filter(({ object }) => object.deleting);
+  // Only a StatefulSet's pod holds up its replacement.
+  const blocking = terminating.find(({ object }) => object.owner.startsWith('statefulsets/'));
+  const unhealthy = blocking ?? terminating[0] ?? pods.find(({ object }) => !object.ready);
   if (unhealthy === undefined) explainReadyPods(env, effects, pods);
   else explainUnhealthyPod(effects, unhealthy, pods);
 }

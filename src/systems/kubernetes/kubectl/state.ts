@@ -158,7 +158,7 @@ export const kubectlRules = defineRules({
     comesFirst: true,
     template: 'the object of {newestPod} was removed without a confirmation from its kubelet',
     decisionSummary:
-      '{op:command} removed the old {newestPod} without waiting for its kubelet, so the pod could be replaced',
+      '{op:command} removed the old {newestPod} without waiting for its kubelet, so the pod could be replaced whether or not it had stopped',
     caption: null,
   },
   noEndpointListed: {
