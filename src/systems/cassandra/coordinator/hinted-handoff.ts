@@ -1,4 +1,5 @@
 import type { MachineId } from '../../../core/ids.ts';
+import { formatDuration } from '../../../core/units.ts';
 import { type LwwRow, newestTimestamp } from '../../../protocols/last-write-wins.ts';
 import type { Hint } from '../messages.ts';
 import { rules } from '../rules.ts';
@@ -53,14 +54,15 @@ function reasonToSkipHint(env: CassandraEnv, state: CassandraState, target: Mach
   const { hints: isEnabled, maxHintWindowUs } = env.config;
   if (!isEnabled) return 'hinted_handoff_enabled=false';
 
+  const limit = (): string => `max_hint_window (${formatDuration(maxHintWindowUs)})`;
   const downSinceUs = state.peers.downSinceUs[target] as number;
   if (!state.peers.isUp(target) && env.monotonicUs() - downSinceUs > maxHintWindowUs)
-    return 'it had been marked down for longer than max_hint_window';
+    return `it had been marked down for longer than ${limit()}`;
 
   // hint_window_persistent_enabled (StorageProxy.shouldHint).
   const oldest = findOldestHint(state, target);
   if (oldest !== undefined && env.clockUs() - oldest.storedAtUs > maxHintWindowUs)
-    return 'the oldest undelivered hint for it was older than max_hint_window';
+    return `the oldest undelivered hint for it was older than ${limit()}`;
   return undefined;
 }
 
