@@ -9,7 +9,7 @@ import {
   localQuorum,
   nameLocalDataCentre,
 } from '../consistency-levels.ts';
-import { OK_RESULT, unavailableError, writeTimeoutError } from '../errors.ts';
+import { OK_RESULT, writeTimeoutError } from '../errors.ts';
 import type { MutationMessage, PaxosCommit, QueryResult } from '../messages.ts';
 import { applyCommit } from '../replica/paxos-acceptor.ts';
 import { acknowledgeWrite, applyMutation } from '../replica/storage.ts';
@@ -118,7 +118,7 @@ export function startWrite(
 
   // A local write is acknowledged within this handler, unless it must wait for an fsync.
   const isReplica = live.includes(env.self);
-  const awaitsPeers = live.length > (isReplica ? 1 : 0);
+  const awaitsPeers = !isReplica || live.length > 1;
   const awaitsFsync = isReplica && env.config.commitlogSync === 'batch';
   if (awaitsPeers || awaitsFsync) state.tasks.set(id, task);
   if (awaitsPeers) {
@@ -219,8 +219,8 @@ function checkWriteProgress(
   const counted = countedReplicas(task.level, env.config.ring, env.self, task.responded);
   const hasEnough = counted.length >= task.required;
   const allResponded = task.responded.length === task.contacted.length;
-  // At ANY, the task also ends if no replica was live: a hint or an error then decides the result below.
-  if (allResponded && (hasEnough || task.level === 'ANY')) {
+  const isMetByHint = task.level === 'ANY' && task.hints > 0;
+  if (allResponded && (hasEnough || isMetByHint)) {
     state.tasks.delete(task.id);
     effects.cancel(cassandraTimers.writeTimer, task.id);
   }
@@ -239,13 +239,9 @@ function checkWriteProgress(
     return;
   }
 
-  if (task.level !== 'ANY') return;
-  if (task.hints > 0) {
+  if (isMetByHint) {
     effects.because?.(rules.anyByHint, { key: task.message.key });
     finishWrite(env, state, effects, task, OK_RESULT);
-  } else if (allResponded) {
-    // No replica is up and no hint could be stored.
-    finishWrite(env, state, effects, task, unavailableError(task.level, task.required, 0));
   }
 }
 
@@ -263,14 +259,15 @@ export function onWriteTimer(
   const missing = task.contacted.filter((peer) => !task.responded.includes(peer));
   const row = mutationRow(task.message);
   const { key } = task.message;
-  if (!task.replied && task.replyTo.to !== 'nobody') explainTimeout(env, effects, task, missing);
+  if (!task.replied && task.replyTo.to !== 'nobody' && missing.length > 0) explainTimeout(env, effects, task, missing);
   const isUnsent = replicatesAfterFsync(env, task) && missing.includes(env.self);
   for (const replica of isUnsent ? [] : missing)
     if (storeHint(env, state, effects, replica, key, row, task, 'did not acknowledge in time')) task.hints++;
   if (task.replied) return;
 
-  if (task.level === 'ANY' && task.hints > 0) {
-    effects.because?.(rules.anyByHint, { key });
+  // ANY never reports a timeout, even if no hint could be stored (StorageProxy.mutate).
+  if (task.level === 'ANY') {
+    effects.because?.(task.hints > 0 ? rules.anyByHint : rules.anyWithoutHint, { key });
     finishWrite(env, state, effects, task, OK_RESULT);
     return;
   }
