@@ -289,7 +289,7 @@ export function onSyncRequest(
   });
 }
 
-/** Sends `stream`, filled with this node's rows under its leaves. */
+/** Sends `stream`, filled with this node's rows under its leaves. Unlike the trees, they include expired tombstones. */
 function streamRows(
   env: CassandraEnv,
   state: CassandraState,
@@ -297,12 +297,10 @@ function streamRows(
   to: MachineId,
   stream: RepairStream,
 ): void {
-  const purgeBeforeUs = env.clockUs() - env.config.gcGraceUs;
   const rows: [string, LwwRow][] = [];
   for (const [key, row] of state.table.map) {
     if (env.config.ring.rangeOf(key) !== stream.range || !stream.leaves.includes(merkleLeafOf(key))) continue;
-    const purged = purgeTombstones(row, purgeBeforeUs);
-    if (!isEmptyRow(purged)) rows.push([key, purged]);
+    if (!isEmptyRow(row)) rows.push([key, row]);
   }
   effects.because?.(rules.streamed, { from: env.self, rows: rows.length, to });
   effects.send(to, { ...stream, rows, rowsSent: stream.rowsSent + rows.length });
