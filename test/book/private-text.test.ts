@@ -297,6 +297,7 @@ describe('the mark of a note that readers would see', () => {
     ['talk.md', 'Then a --> b. <!-- note: c -->\nAnd b --> c <!-- note: d --> too.\n\n<!-- e -->\nAnd c --> d.'],
     ['talk.md', 'A **quorum** <!-- word --> sends a --> b, and `<!-- note:` starts a note, b --> c.'],
     ['talk.md', '<!-- note: a -->\n\n    b -->\n\n<!-- note: a --> Text.\n\n- ~~~\n  b -->\n  ~~~'],
+    ['talk.md', 'A claim <!-- S7 --> holds.\n\nThen `a --> b`, and b --> c.'],
     ['talk.md', 'A <!-- note: a --> text.\n\nA comment is `<!-- b -->`.'],
     ['talk.md', 'A <!-- note: a --> text.\n\n~~~cap\nset x 1  # a --> b\n~~~'],
     ['talk.md', '~~~html\n<!-- a --> <b>\n~~~\n\n## <!--fit--> Wide\n\nThen a --> b.'],
@@ -330,6 +331,7 @@ it.each([
   'layout: center\n# class: SECRET\ntransition: fade',
   '# class: SECRET\nlayout: center',
   'name: SECRET: not YAML\nglow: SECRET',
+  'url: SECRET\nlayout: iframe',
   'glow: SECRET\ndragPos:\n  square: SECRET',
   'layout: true\n---\nclass: SECRET',
   'layout: center\n\n# class: SECRET',
@@ -372,6 +374,7 @@ const deckWith = (block: string): string => `Text.\n\n---\n${block}\n---\n\nMore
 it.each([
   '# Three terms\nconsistency: Shown\navailability: every request gets an answer',
   'system: Shown\nclass: CP',
+  'system: Shown\nlayout: three sites',
   'class: pic\nShown text',
 ])('shows %j as text, with a warning that a blank line ends', (block) => {
   expect(contentOf(deckWith(block))).toContain('Shown');
@@ -389,6 +392,7 @@ it('hides settings that start with an unknown key once layout: comes first', () 
 it.each([
   'layout: center\n# Either\ntransition: fade',
   '# Either\nlayout: center',
+  '# Either\nurl: x\nlayout: center',
   'class: center\n\nleader: Either',
   'class: center\n # Either',
 ])('shows %j, but refuses to export it until it is clearly text or settings', (block) => {

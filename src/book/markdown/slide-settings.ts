@@ -18,6 +18,10 @@ const SLIDEV =
 const REMARK = 'background-(?:color|image|position|size)|count|exclude|name|template';
 /** A line with a setting that one of the two documents. */
 export const SETTING: RegExp = new RegExp(`^(?:${SLIDEV}|${REMARK}):`);
+const LAYOUTS =
+  'center|cover|default|end|fact|full|(?:iframe|image)(?:-left|-right)?|intro|none|quote|section|statement|two-cols(?:-header)?';
+/** A setting that cannot be a term and its meaning: a name such as `dragPos`, or one of Slidev's own layouts. */
+const UNMISTAKABLE = new RegExp(`^(?=[a-z]+[A-Z])(?:${SLIDEV}):|^layout: *(?:${LAYOUTS})\\s*$`);
 const KEY = /^[a-z][\w-]*:(?:\s|$)/;
 /** A `#` line other than a commented-out `# key: value`. */
 const HEADING = /^ {0,3}#(?! ?[a-z][\w-]*:(?:\s|$))/;
@@ -35,9 +39,7 @@ export function classifyKeyBlock(lines: readonly string[]): KeyBlock['kind'] | u
   const hasOnlyKeys = lines.every((line) => KEY.test(line)) || !isProblem(parseYaml(lines.join('\n'), 1));
   if (!hasOnlyKeys) return hasHeading || laterParagraphs.length > 0 ? undefined : 'text';
 
-  // A name such as `dragPos` is no term, so it need not come first.
-  const hasSetting = SETTING.test(first) || lines.some((line) => SETTING.test(line) && /^[a-z]+[A-Z]/.test(line));
-  if (!hasSetting) return 'text';
+  if (!SETTING.test(first) && !lines.some((line) => UNMISTAKABLE.test(line))) return 'text';
   // In remark, a slide's text follows its settings, and starts with a heading or after a blank line.
   const mayHaveText = hasHeading || laterParagraphs.some((text) => !SETTING.test(text) && !text.startsWith('#'));
   return mayHaveText ? 'ambiguous' : 'settings';

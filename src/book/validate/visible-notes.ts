@@ -24,7 +24,8 @@ const QUOTES_AND_LISTS = /(?:[ \t>]|[-+*] |\d+[.)] )*/;
  * The start of a note or comment, unless it is quoted in backticks or has a meaning. A backslash excuses only a
  * comment.
  */
-const OPENING = /(?=<)(?<![\s(]`+)(?:<!--[\s>#]*notes?:|(?<!\\)<!--(?!\s*(?:word|fit\b|claim:|=)))/.source;
+const OPENING =
+  /(?=<)(?<![\s(]`+)(?:<!--[\s>#]*notes?:|(?<!\\)<!--(?!\s*(?:word|fit\b|claim:|=|(?:S|source )\d+ *-->)))/.source;
 /**
  * If text follows a note on its line, its `-->` may be an arrow, and the intended end may be anywhere before the next
  * note.
@@ -102,7 +103,7 @@ export function findVisibleNotes({ file }: Chapter, text: string, stripped: stri
     const note = mayEndNote ? /^<!--(?!.*<!--).*?-->/s.exec(source.slice(noteStart, offset))?.[0] : undefined;
     const isLateEnd = note !== undefined && !stripped.includes(note);
     const toShow = isLateEnd
-      ? 'move the comment before it to a line of its own'
+      ? `move the comment on line ${source.slice(0, noteStart).split('\n').length} to a line of its own`
       : `write ${mark.replace(/[^a-z]/i, '\\$&')} or put it in backticks`;
     const what = `this ${mark} may belong to a note that readers would see, so \`export\` refuses the lesson`;
     const remedy = `to hide a note, write ${toHide} of its own, with no other --> in it; to show the mark, ${toShow}`;
