@@ -151,7 +151,7 @@ it.each([
   ['postgresql net=wan; partition c; set x 1; heal; wait 1m', 'c had missed it because of `partition c`'],
   [
     'dynamodb global=MREC net=wan; set x 1; wait 5s; powerloss a; set y 1 @b',
-    '. a does not have the write: it had no power',
+    'a and c do not have the write: a had no power',
   ],
   ['postgresql a b; partition b; set x 1; wait 5s; pause a; heal; wait 10s', 'missed because of `partition b`'],
   [`kafka acks=1 ${CRASH}; wait 1m; read x@b`, 'reached b only because it had left a before `crash a`'],
