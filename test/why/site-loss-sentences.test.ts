@@ -55,8 +55,36 @@ describe('the timeout before a failover', () => {
   });
 
   it('gives way to the lack of a majority', () => {
-    expect(why(`${CLUSTER}; crash a b; wait 30s`)).toContain('lost contact with a majority of the masters');
+    expect(why(`${CLUSTER}; crash a b; wait 30s`)).toContain('had no contact with a majority of the masters');
   });
+});
+
+it.each(['pause d 20s; cut d b', 'pause e 20s', 'partition d'])('blames no lack of a majority after %s', (fault) => {
+  expect(why(`redis cluster=true nodes=6; ${fault}; wait 1m`)).not.toContain('majority of the masters');
+});
+
+describe('a leader that is cut off from the client', () => {
+  it.each([
+    ['kafka net="a | b | c"; partition a; append x 1 @b', 'leader, because it still reached k1, k2 and k3'],
+    ['hbase net="a | b | c"; partition a; set x 1 @c', 'primary, because it still reached zk'],
+  ])('is said to have kept its role, after %s', (script, sentence) => {
+    expect(why(script)).toContain(`a remained the ${sentence}`);
+  });
+
+  it.each([
+    'kafka; cut you; append x 1',
+    'kafka; partition c; append x 1 @c',
+    'hbase; partition a; delete x @a',
+    'kafka net="a | b | c"; crash k1 k2; partition a; append x 1 @b',
+    'hbase net="a | b | c"; partition a; pause a; set x 1 @c timeout=5s',
+  ])('is not, after %s', (script) => {
+    expect(why(script)).not.toContain('remained the');
+  });
+});
+
+it('does not warn of a takeover if waiting is enough', () => {
+  const answer = why('redis cluster=true nodes=6; set x 1; settle; crash c; set x 3 @a');
+  expect(answer).toMatch(/What would change it: wait 30s; set x 3$/);
 });
 
 it.each([

@@ -98,7 +98,9 @@ export function runClusterCron(env: RedisEnv, cluster: ClusterState, effects: Re
   const nowUs = env.monotonicUs();
   // Each run in a minority renews the delay, so it counts from the moment at which the node rejoins.
   if (isInMinority(env, cluster)) {
-    if (cluster.writableAtUs < nowUs) effects.because?.(rules.majorityLost, { node: env.self });
+    // A node that hears from no other is isolated or was paused, which says more.
+    const hasPeer = [...cluster.peers.keys()].some((peer) => !isSuspected(env, cluster, peer));
+    if (hasPeer && cluster.writableAtUs < nowUs) effects.because?.(rules.majorityLost, { node: env.self });
     cluster.writableAtUs = nowUs + Math.min(MAX_REJOIN_DELAY_US, env.config.nodeTimeoutUs);
   }
   updateFailedMasters(env, cluster);
