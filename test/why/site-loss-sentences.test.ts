@@ -73,6 +73,7 @@ describe('a leader that is cut off from the client', () => {
 
   it.each([
     'kafka; cut you; append x 1',
+    'kafka net="a | b | c"; partition a; cut k1 k2; cut k2 k3; cut k1 k3; append x 1 @b',
     'kafka; partition c; append x 1 @c',
     'hbase; partition a; delete x @a',
     'kafka net="a | b | c"; crash k1 k2; partition a; append x 1 @b',
