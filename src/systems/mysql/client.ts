@@ -60,6 +60,7 @@ export const mysqlClient = createSqlClient<MysqlRequest, QueryResult, MysqlConfi
     if (ADMIN_KINDS.includes(command.kind)) return 'outside';
     return command.kind === 'commit' || command.kind === 'rollback' ? 'ends' : undefined;
   },
+  commits: ({ command }) => command.kind === 'commit' || command.kind === 'begin',
   connectionLostText: SERVER_GONE_ERROR,
   connectionBusyText: "ERROR 2014 (HY000): Commands out of sync; you can't run this command now",
   message: ({ op, request: { command, txn, client, isolation } }): Query | AdminCommand =>

@@ -56,6 +56,7 @@ export const pgClient = createSqlClient<PgRequest, QueryResult, PgConfig>({
     if (isAdmin(command)) return 'outside';
     return command.kind === 'commit' || command.kind === 'rollback' ? 'ends' : undefined;
   },
+  commits: ({ command }) => command.kind === 'commit',
   connectionLostText: CONNECTION_CLOSED_ERROR,
   connectionBusyText: 'another command is already in progress',
   message: ({ request: { command, txn, client, level, isolation }, op }): Query | AdminCommand =>
