@@ -27,6 +27,7 @@ import type {
   NodeState,
   OperationCall,
   OperationSpec,
+  OptionSpec,
   Options,
   ProbedReason,
   StoredEntry,
@@ -66,6 +67,29 @@ export function parseDurationOption(name: string, text: string, unit: 'ms' | 's'
   return isProblem(us)
     ? new Problem(`${name} cannot be "${clipInput(text)}"`, `write ${unitName}: ${name}=${unit === 's' ? 5 : 5000}`)
     : us;
+}
+
+/** Makes a read of an SQL server a locking read. */
+export const forUpdateOption: OptionSpec = {
+  name: 'for',
+  on: ['read'],
+  values: ['update'],
+  isData: true,
+  remedy: 'only for=update is simulated',
+  help: 'lock the row until the transaction ends (SELECT … FOR UPDATE)',
+};
+
+/** The `checkEffect` of an SQL server's `isolation`. Where `begin` stays in an open transaction, it changes nothing. */
+export function checkIsolationEffect(
+  beginsAnew: boolean,
+  { verb }: OperationCall,
+  inTransaction: boolean,
+): Problem | undefined {
+  if (!inTransaction || (beginsAnew && verb === 'begin')) return undefined;
+  return new Problem(
+    'isolation has no effect inside a transaction, which keeps the level that it began with',
+    'leave it out, or roll back and give it to begin: begin isolation=LEVEL',
+  );
 }
 
 // Operations.
@@ -109,7 +133,9 @@ export function sqlRowOperations(
       ...standardOperations.read,
       help: texts.read,
       example: 'read x@b',
-      buildRequest: requestFor(({ key = '' }) => ({ kind: 'select', key })),
+      buildRequest: requestFor(({ key = '', options }) =>
+        options['for'] === 'update' ? { kind: 'select', key, forUpdate: true } : { kind: 'select', key },
+      ),
       mayBlock: hasNoTimeout,
     },
     {
@@ -544,6 +570,18 @@ function quoteValue(value: string): string {
   return /^[A-Za-z0-9_./-]+$/.test(value) && value !== 'none' ? value : JSON.stringify(value);
 }
 
+const LOCKING_READ_REMEDY =
+  'the only locking read is a plain FOR UPDATE, which waits for an exclusive lock: read <key> for=update';
+const UNSUPPORTED_LOCKING_CLAUSES: readonly string[] = [
+  'FOR UPDATE NOWAIT',
+  'FOR UPDATE SKIP LOCKED',
+  'FOR UPDATE OF',
+  'FOR NO KEY UPDATE',
+  'FOR SHARE',
+  'FOR KEY SHARE',
+  'LOCK IN SHARE MODE',
+];
+
 /** The statements on the table `kv` that the MySQL and PostgreSQL clients both accept. */
 export const SQL_STATEMENT_FORMS: readonly ToolForm[] = [
   { typed: 'SELECT v|* FROM kv WHERE k = <key>', runs: 'read <key> @<host>' },
@@ -554,10 +592,16 @@ export const SQL_STATEMENT_FORMS: readonly ToolForm[] = [
     remedy: 'to write whether or not the row exists: set <key> <value> @<host>',
     note: 'a simulated write also creates a missing row, which UPDATE does not',
   },
+  { typed: 'SELECT v|* FROM kv WHERE k = <key> FOR UPDATE', runs: 'read <key> @<host> for=update' },
+  ...UNSUPPORTED_LOCKING_CLAUSES.map((clause) => ({
+    typed: `SELECT v|* FROM kv WHERE k = <key> ${clause} ...`,
+    remedy: LOCKING_READ_REMEDY,
+    note: `${clause} is not simulated`,
+  })),
   {
     typed: 'SELECT v|* FROM kv WHERE k = <key> FOR ...',
-    remedy: 'read KEY is a plain SELECT; to lock a row, write it in a transaction',
-    note: 'locking clauses are not simulated',
+    remedy: LOCKING_READ_REMEDY,
+    note: 'this locking clause is not simulated',
   },
   { typed: 'START TRANSACTION', runs: 'begin @<host>' },
   { typed: 'BEGIN WORK', runs: 'begin @<host>' },
@@ -574,8 +618,14 @@ export const SQL_STATEMENT_FORMS: readonly ToolForm[] = [
 /** Refusals for any other SQL or CQL write or schema change. They go after a tool's own forms. */
 export const UNSUPPORTED_STATEMENT_FORMS: readonly ToolForm[] = [
   {
+    typed: 'UPDATE <table> SET <column> = <column> ...',
+    remedy: 'add KEY -1 changes a number atomically, but has no condition, and creates a missing row',
+    note: 'expressions are not simulated',
+  },
+  {
     typed: 'INSERT|UPDATE ...',
-    remedy: 'set KEY VALUE always overwrites and never expires; for a conditional write, use cas KEY OLD NEW',
+    remedy:
+      'set KEY VALUE always overwrites and never expires; for a conditional write, use cas KEY OLD NEW; to change a number, add KEY N',
     note: 'only fixed statements on the table kv (k, v) are simulated',
   },
   { typed: 'DELETE FROM <table> ...', remedy: 'delete KEY deletes one row, without a condition' },

@@ -41,6 +41,7 @@ export function translateStatement(
     nodes.includes(word.text) ? word : { ...word, text: nodes[names.indexOf(word.text)] ?? word.text };
 
   const { text, at, client, background, place } = statement;
+  const { foregroundLimitUs } = original;
   const { verb, verbAt, words, options } = translateOperation(statement, system, systems) ?? statement;
   const isFault = session.commandFor(verb)?.group === 'faults';
   const translatedClient = client?.home === undefined ? client : { ...client, home: translateNode(client.home) };
@@ -53,6 +54,7 @@ export function translateStatement(
     place,
     // Only a fault's words are taken for nodes. Those of an operation may be keys or values.
     words: isFault ? words.map(translateNode) : words,
+    ...(foregroundLimitUs !== undefined && { foregroundLimitUs }),
     ...(at && { at: translateNode(at) }),
     ...(translatedClient && { client: translatedClient }),
   };

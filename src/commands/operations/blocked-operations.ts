@@ -23,14 +23,14 @@ const TRACE_WINDOW_US = 20_000_000;
 const SKIP_AFTER_US = 300_000_000;
 
 /**
- * Describes what a new operation is waiting for if it would still be pending after an hour;
- * otherwise returns undefined. Runs on a clone of the simulation, so no time passes in the session.
+ * Describes what a new operation is waiting for if it would still be pending after an hour, or after the statement's
+ * own limit; otherwise returns undefined. Runs on a clone of the simulation, so no time passes in the session.
  */
 export function* findOperationBlocker(context: CommandContext, op: OpId): Generator<void, string | undefined> {
   const clone = cloneWorld(context.state.world);
   const trace = new Trace();
   clone.trace = trace;
-  if (yield* finishesInTime(clone, op)) return undefined;
+  if (yield* finishesInTime(clone, op, context.statement.foregroundLimitUs ?? MAX_WAIT_US)) return undefined;
 
   const names = (machineId: MachineId): string => context.state.name(machineId);
   const lastWait = describeLastWait(trace, op, names);
@@ -43,10 +43,10 @@ export function* findOperationBlocker(context: CommandContext, op: OpId): Genera
   return pausedNode === undefined ? 'another command' : names(pausedNode.self);
 }
 
-/** Runs the clone for up to `MAX_WAIT_US`, in steps of `TRACE_WINDOW_US`. Only the first step is traced. */
-function* finishesInTime(clone: World, op: OpId): Generator<void, boolean> {
+/** Runs the clone for up to `limitUs`, in steps of `TRACE_WINDOW_US`. Only the first step is traced. */
+function* finishesInTime(clone: World, op: OpId, limitUs: number): Generator<void, boolean> {
   const startUs = clone.nowUs;
-  const endUs = startUs + MAX_WAIT_US;
+  const endUs = startUs + limitUs;
   let sliceEnd = clone.events + EVENTS_PER_SLICE;
   while (clone.nowUs < endUs) {
     const untilUs = Math.min(endUs, clone.nowUs + TRACE_WINDOW_US);

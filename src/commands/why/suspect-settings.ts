@@ -47,7 +47,12 @@ export function listSettings(
       factors.set(key, { setting: { name, value, text }, commands: [...(factors.get(key)?.commands ?? []), n] });
     }
   }
-  return [...factors.values(), ...listSettingsOfUse(session)];
+
+  const hasProtected = ({ setting }: Factor): boolean =>
+    system.options.some(
+      ({ name, protectiveErrors }) => name === setting?.name && protectiveErrors?.test(result.error ?? ''),
+    );
+  return [...factors.values(), ...listSettingsOfUse(session)].filter((factor) => !hasProtected(factor));
 }
 
 /** The options of `use` that differ from their defaults, as they were typed. */

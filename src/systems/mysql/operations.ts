@@ -137,5 +137,7 @@ export function suggestAlternatives(
 ): readonly AlternativeCommand[] {
   const isWrongNode =
     outcome.error === READ_ONLY_ERROR || (call.kind !== 'admin' && outcome.error === CONNECTION_REFUSED_ERROR);
+  // A lock on a replica would hold back no writer on the source.
+  if (call.options['for'] !== undefined && outcome.error !== READ_ONLY_ERROR) return [];
   return call.kind === 'read' || isWrongNode ? alternativesOnOtherNodes(call, outcome, nodes) : [];
 }

@@ -1,6 +1,6 @@
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { US_PER_S } from '../../core/units.ts';
-import { parseDurationOption } from '../helpers.ts';
+import { checkIsolationEffect, forUpdateOption, parseDurationOption } from '../helpers.ts';
 import type { OptionSpec, Options } from '../system.ts';
 import type { IsolationLevel, MysqlConfig } from './types.ts';
 
@@ -82,8 +82,11 @@ export const options: readonly OptionSpec[] = [
       ]),
     ),
     default: 'repeatable-read',
+    protectiveErrors: /Deadlock found|Lock wait timeout/,
+    checkEffect: (call, inTransaction) => checkIsolationEffect(true, call, inTransaction),
     help: 'transaction isolation level',
   },
+  forUpdateOption,
   {
     name: 'relay_log',
     on: ['promote'],

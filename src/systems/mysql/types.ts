@@ -107,7 +107,12 @@ export type MysqlMessage =
   | { readonly kind: 'synced'; readonly call: OpId }
   | LogShippingMessage<BinlogTransaction>;
 
-export type Txn = SqlTxn<IsolationLevel>;
+export interface Txn extends SqlTxn<IsolationLevel> {
+  /** The missing keys whose gaps it has locked (gap-locks.ts). */
+  gaps: readonly string[];
+  /** The rows that it has a shared lock on because its INSERT found them. */
+  duplicates: readonly string[];
+}
 
 /** The position of a commit on a replica, which is kept with the errant transactions instead of in the log. */
 export const NOT_IN_LOG = 0;

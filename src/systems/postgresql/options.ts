@@ -1,6 +1,6 @@
-import { isProblem, type Problem } from '../../core/problem.ts';
-import { parseDurationOption } from '../helpers.ts';
-import type { OptionSpec, Options } from '../system.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
+import { checkIsolationEffect, forUpdateOption, parseDurationOption } from '../helpers.ts';
+import type { OperationCall, OptionSpec, Options } from '../system.ts';
 import { parseStandbyNames } from './server/synchronous-standbys.ts';
 import type { IsolationLevel, PgConfig, SynchronousCommitLevel } from './server/types.ts';
 
@@ -12,7 +12,7 @@ const SYNCHRONOUS_COMMIT_LEVELS: readonly SynchronousCommitLevel[] = [
   'remote_apply',
 ];
 const ISOLATION_LEVELS: readonly IsolationLevel[] = ['read-committed', 'repeatable-read', 'serializable'];
-const WRITE_VERBS = ['set', 'delete', 'cas', 'add', 'commit'];
+const WRITE_VERBS = ['set', 'delete', 'cas', 'add'];
 
 const DEFAULT_WAL_TIMEOUT = '60s';
 
@@ -30,6 +30,8 @@ export const isolationOption: OptionSpec = {
     repeatable_read: 'repeatable-read',
   },
   default: 'read-committed',
+  protectiveErrors: /could not serialize|transaction is aborted|^ROLLBACK$/,
+  checkEffect: (call, inTransaction) => checkIsolationEffect(false, call, inTransaction),
   help: 'isolation level: read-committed takes a snapshot per statement, the others one per transaction',
 };
 
@@ -38,6 +40,7 @@ export const timeoutOption: OptionSpec = {
   on: [
     'use',
     ...WRITE_VERBS,
+    'commit',
     'read',
     'begin',
     'rollback',
@@ -50,14 +53,39 @@ export const timeoutOption: OptionSpec = {
   help: 'client timeout; the server itself waits indefinitely',
 };
 
+export const onConflictOption: OptionSpec = {
+  name: 'on_conflict',
+  on: ['cas'],
+  values: ['nothing', 'error'],
+  checkEffect: ({ expected }) =>
+    expected === undefined
+      ? undefined
+      : new Problem('on_conflict has no effect on an update', 'leave it out, or insert with cas KEY none VALUE'),
+  help: 'if cas expects none but the row exists: do nothing (the default), or raise an error that aborts the transaction, like a plain INSERT',
+};
+
+/** Only a statement that commits can wait. A locking read writes WAL, so its commit waits too. */
+function checkCommitLevelEffect({ verb, options }: OperationCall, inTransaction: boolean): Problem | undefined {
+  if (verb === 'read' && options['for'] === undefined)
+    return new Problem('synchronous_commit has no effect on a plain read', 'give it to the write');
+  if (inTransaction === (verb === 'commit')) return undefined;
+  return inTransaction
+    ? new Problem(
+        'synchronous_commit has no effect on a statement inside a transaction',
+        `give it to commit: commit synchronous_commit=${options['synchronous_commit']}`,
+      )
+    : new Problem('synchronous_commit has no effect here, because no transaction is open', 'begin one first');
+}
+
 export const options: readonly OptionSpec[] = [
   {
     name: 'synchronous_commit',
     aliases: ['level'],
-    on: ['use', 'config', ...WRITE_VERBS],
+    on: ['use', 'config', ...WRITE_VERBS, 'commit', 'read'],
     values: SYNCHRONOUS_COMMIT_LEVELS,
     valueAliases: { true: 'on', yes: 'on', '1': 'on', false: 'off', no: 'off', '0': 'off' },
     default: 'on',
+    checkEffect: checkCommitLevelEffect,
     help: 'what a commit waits for: nothing (off), the local flush (local), or also for synchronous standbys to receive (remote_write), flush (on) or replay it (remote_apply)',
   },
   {
@@ -82,13 +110,9 @@ export const options: readonly OptionSpec[] = [
     isTimeLimit: true,
     help: 'time after which an unresponsive replication connection is closed; 0s disables the timeout',
   },
-  {
-    name: 'on_conflict',
-    on: ['cas'],
-    values: ['nothing', 'error'],
-    help: 'if cas expects none but the row exists: do nothing (the default), or raise an error that aborts the transaction, like a plain INSERT',
-  },
+  onConflictOption,
   isolationOption,
+  forUpdateOption,
   timeoutOption,
 ];
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { propertyRuns } from '../../harness/run-counts.ts';
-import { isSerializable, obeysVisibility, SNAPSHOT_ISOLATION } from './judge.ts';
+import { isSerializable, keepsLocks, obeysVisibility, SNAPSHOT_ISOLATION } from './judge.ts';
 import {
   checkSerializable,
   type Level,
@@ -58,6 +58,7 @@ function findViolation(run: Run, level: Level): string | undefined {
     if (!transactions.some((other) => overlaps(transaction, other))) return `A transaction failed alone: ${error}`;
   }
 
+  if (!keepsLocks(run.history)) return 'A row was written or locked while a locking read held it';
   if (!level.allows(run.history)) return `The results are not allowed at ${level.name}`;
   const mustPassCheck = level.name === 'serializable' && isSerializable(run.history);
   if (mustPassCheck && checkSerializable(run) !== true) return '`check` does not accept a serializable history';
@@ -67,7 +68,12 @@ function findViolation(run: Run, level: Level): string | undefined {
 describe('isolation levels', () => {
   for (const [index, [server, level, maxRuns]] of CASES.entries()) {
     it(`${level.name} holds on ${server.system} ${server.options}`.trim(), () => {
-      const situations: Situation[] = ['a begin during a commit', 'a deadlock', ...level.situations];
+      const situations: Situation[] = [
+        'a begin during a commit',
+        'a deadlock',
+        'a wait for a locking read',
+        ...level.situations,
+      ];
       if (server.waitsForReplica) situations.push('a begin while a commit waits for a replica');
       const reached = new Map(situations.map((situation) => [situation, 0]));
       const { numRuns } = propertyRuns(maxRuns);

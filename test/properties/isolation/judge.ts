@@ -17,14 +17,40 @@ export interface Visibility {
   readonly allowsRecreatedRows?: true;
 }
 
+const isLockingRead = (statement: ObservedStatement): boolean => 'forUpdate' in statement;
+const isPlainRead = (statement: ObservedStatement): boolean => statement.verb === 'read' && !isLockingRead(statement);
+
 export const READ_COMMITTED: Visibility = { usesSnapshot: () => false };
 export const READ_UNCOMMITTED: Visibility = { ...READ_COMMITTED, allowsDirtyReads: true };
-/** InnoDB's repeatable read: writes act on the latest version. */
-export const SNAPSHOT_READS: Visibility = { usesSnapshot: ({ verb }) => verb === 'read' };
+/** InnoDB's repeatable read: writes and locking reads act on the latest version. */
+export const SNAPSHOT_READS: Visibility = { usesSnapshot: isPlainRead };
 /** PostgreSQL's repeatable read. A write acts on the snapshot too, so the first updater must win. */
 export const SNAPSHOT_ISOLATION: Visibility = { usesSnapshot: () => true };
 
 export const isWrite = ({ verb, matched }: ObservedStatement): boolean => verb !== 'read' && matched;
+
+const locksRow = (statement: ObservedStatement): boolean =>
+  isWrite(statement) || (isLockingRead(statement) && statement.returned !== null);
+
+/** The pairs of statements of two transactions that lock one row, where the first is a locking read. */
+function listLockRivals({ transactions }: History): readonly (readonly [held: Interval, rival: ObservedStatement])[] {
+  return transactions.flatMap((holder) => {
+    const others = transactions.flatMap((other) => (other === holder ? [] : other.statements.filter(locksRow)));
+    return holder.statements
+      .filter((read) => isLockingRead(read) && locksRow(read))
+      .flatMap((read) => {
+        const held = { start: read.end, end: holder.last.start };
+        return others.filter(({ key }) => key === read.key).map((rival) => [held, rival] as const);
+      });
+  });
+}
+
+/** Whether no transaction wrote or locked a row while another's locking read held it. */
+export const keepsLocks = (history: History): boolean =>
+  listLockRivals(history).every(([held, rival]) => rival.start < held.start || rival.end > held.end);
+
+export const waitsForLockingRead = (history: History): boolean =>
+  listLockRivals(history).some(([held, rival]) => held.start < rival.start && rival.start < held.end);
 
 function valueAfter(write: ObservedStatement, found: RowValue): RowValue {
   if (write.verb === 'add') return (found ?? 0) + write.value;
@@ -117,11 +143,14 @@ function fitsExecution(transaction: ObservedTransaction, execution: Execution, v
   const { commits, versions } = execution;
   const position = commits.indexOf(transaction);
 
-  /** A write must replace the value that it acted on, so no other write to the row may be committed in between. */
+  /**
+   * A write must replace the value that it acted on, and a locking read must keep its row as it found it. So no other
+   * write to the row may be committed in between.
+   */
   function canCommitAfter(statement: ObservedStatement, version: number): boolean {
     if (position < 0) return true;
     if (version > position) return false;
-    return !isWrite(statement) || !commits.slice(version, position).some((other) => writesKey(other, statement.key));
+    return !locksRow(statement) || !commits.slice(version, position).some((other) => writesKey(other, statement.key));
   }
 
   /** The values that a statement may find in a row that its transaction has not written. */
@@ -133,7 +162,7 @@ function fitsExecution(transaction: ObservedTransaction, execution: Execution, v
       allowed.push(...latest.filter((version) => valueIn(version) === null));
 
     const committed = allowed.filter((version) => canCommitAfter(statement, version)).map(valueIn);
-    const mayBeDirty = visibility.allowsDirtyReads && statement.verb === 'read';
+    const mayBeDirty = visibility.allowsDirtyReads && isPlainRead(statement);
     return mayBeDirty ? [...committed, ...uncommittedValues(statement, execution)] : committed;
   }
 

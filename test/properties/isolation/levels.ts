@@ -7,9 +7,16 @@ import {
   READ_UNCOMMITTED,
   SNAPSHOT_ISOLATION,
   SNAPSHOT_READS,
+  waitsForLockingRead,
 } from './judge.ts';
 import type { History, ObservedStatement, Run } from './run-schedule.ts';
-import { DEADLOCK_PATTERNS, DEPENDENCY_PATTERNS, type Pattern, VISIBILITY_PATTERNS } from './schedule.ts';
+import {
+  DEADLOCK_PATTERNS,
+  DEPENDENCY_PATTERNS,
+  LOCKING_PATTERNS,
+  type Pattern,
+  VISIBILITY_PATTERNS,
+} from './schedule.ts';
 
 // The isolation levels of the SQL systems: which histories each allows, and which schedules put it at risk.
 
@@ -43,6 +50,7 @@ export const SITUATIONS = {
   'a begin during a commit': ({ history }) => beganDuringCommit(history, 0),
   // A flush takes less than 1 ms.
   'a begin while a commit waits for a replica': ({ history }) => beganDuringCommit(history, 1000),
+  'a wait for a locking read': ({ history }) => waitsForLockingRead(history),
   'a deadlock': ({ history }) => countErrors(history, DEADLOCK) > 0,
   'several deadlocks': ({ history }) => countErrors(history, DEADLOCK) > 1,
   'an abort for a concurrent update': ({ history }) => countErrors(history, CONCURRENT_UPDATE) > 0,
@@ -63,7 +71,7 @@ export interface Level {
   readonly situations: readonly Situation[];
 }
 
-const ALL_PATTERNS = [...VISIBILITY_PATTERNS, ...DEPENDENCY_PATTERNS, ...DEADLOCK_PATTERNS];
+const ALL_PATTERNS = [...VISIBILITY_PATTERNS, ...DEPENDENCY_PATTERNS, ...DEADLOCK_PATTERNS, ...LOCKING_PATTERNS];
 
 export const readUncommitted: Level = {
   name: 'read-uncommitted',

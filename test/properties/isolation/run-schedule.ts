@@ -76,7 +76,8 @@ const toRowValue = ({ value }: ResultRecord): RowValue =>
 export function formatStatement(statement: Statement, keySuffix = ''): string {
   const expected = 'expected' in statement ? [statement.expected ?? 'none'] : [];
   const value = 'value' in statement ? [statement.value] : [];
-  return [statement.verb, statement.key + keySuffix, ...expected, ...value].join(' ');
+  const options = 'forUpdate' in statement ? ['for=update'] : [];
+  return [statement.verb, statement.key + keySuffix, ...expected, ...value, ...options].join(' ');
 }
 
 /** Throws if the clients are left waiting for each other. */
@@ -100,7 +101,8 @@ export function runSchedule(schedule: Schedule, { system, options, waitsForRepli
 
     const statement = statements.at(commands.length);
     const words = statement === undefined ? ending : formatStatement(statement);
-    const commits = words === 'commit' || (ending === 'autocommit' && statement?.verb !== 'read');
+    const isPlainRead = statement?.verb === 'read' && statement.forUpdate !== true;
+    const commits = words === 'commit' || (ending === 'autocommit' && !isPlainRead);
     if (commits && system === 'postgresql') execute(`config synchronous_commit=${synchronousCommit}`);
     commands.push(execute(`${client}: ${words} &`).n);
     execute(`wait ${commits && !overlapsCommit ? FLUSH : ROUND_TRIP}`);

@@ -13,7 +13,8 @@ export type RowValue = number | null;
 export type Rows = Readonly<Record<Key, RowValue>>;
 
 export type Statement =
-  | { readonly verb: 'read' | 'delete'; readonly key: Key }
+  | { readonly verb: 'read'; readonly key: Key; readonly forUpdate?: true }
+  | { readonly verb: 'delete'; readonly key: Key }
   | { readonly verb: 'set' | 'add'; readonly key: Key; readonly value: number }
   | { readonly verb: 'cas'; readonly key: Key; readonly expected: RowValue; readonly value: number };
 
@@ -38,7 +39,7 @@ export interface Schedule {
   readonly replicaDelay: string;
 }
 
-/** What each transaction accesses: `rx wy` reads x and writes y. */
+/** What each transaction accesses: `rx wy` reads x and writes y. `lx` is a locking read. */
 export type Pattern = readonly string[];
 
 export const DEPENDENCY_PATTERNS: readonly Pattern[] = [
@@ -68,6 +69,13 @@ export const DEADLOCK_PATTERNS: readonly Pattern[] = [
   ['rx ry wx wy', 'rx wy', 'rx wy', 'ry wx'],
 ];
 
+export const LOCKING_PATTERNS: readonly Pattern[] = [
+  // The cures for a lost update and for write skew, and a locking read beside a plain one.
+  ['lx wx', 'lx wx', 'wx'],
+  ['lx wy', 'ly wx'],
+  ['rx lx rx', 'wx', 'lx wy'],
+];
+
 const CLIENTS = ['ana', 'bo', 'cy', 'di', 'ed'];
 
 const mostly = <T>(usual: T, ...others: readonly T[]): fc.Arbitrary<T> =>
@@ -80,10 +88,12 @@ const anyAccesses = fc
 /** `id` is unique in the schedule, so no two statements write the same value. */
 function anyStatement(access: string, id: number, onlySets: boolean): fc.Arbitrary<Statement> {
   const key = access[1] as Key;
+  if (access[0] === 'l') return fc.constant({ verb: 'read', key, forUpdate: true });
   if (access[0] === 'r') {
-    // A compare-and-set that fails has also read the row.
     const read: Statement = { verb: 'read', key };
-    return onlySets ? fc.constant(read) : mostly(read, { verb: 'cas', key, expected: -1, value: 1000 * id });
+    // A compare-and-set that fails has also read the row.
+    const failedCas: Statement = { verb: 'cas', key, expected: -1, value: 1000 * id };
+    return onlySets ? fc.constant(read) : mostly<Statement>(read, failedCas, { ...read, forUpdate: true });
   }
 
   const value = 1000 * id;

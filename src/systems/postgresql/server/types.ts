@@ -30,6 +30,8 @@ export interface PgConfig {
 /** A WAL record with the writes of one committed transaction. */
 export interface CommitRecord {
   readonly writes: readonly (readonly [key: string, value: RowValue])[];
+  /** Set if the transaction only locked rows. Any other record without writes starts a timeline. */
+  readonly onlyLocks?: true;
 }
 
 export interface Query extends SqlQuery<IsolationLevel> {
@@ -47,6 +49,10 @@ export type PgMessage = SqlMessage<Query> | AdminCommand | LogShippingMessage<Co
 export interface Txn extends SqlTxn<IsolationLevel> {
   /** The call whose error aborted the transaction, until the client ends it. Otherwise `NO_OP`. */
   abortedBy: OpId;
+  /** True if a locking read has found a row. That writes WAL, so the transaction needs a commit record. */
+  hasLockedRow: boolean;
+  /** True if its latest write found a committed row that no other transaction was changing. */
+  hasFoundRow: boolean;
 }
 
 export interface PgState extends LogShippingState<CommitRecord>, SqlState<Txn, Query> {
