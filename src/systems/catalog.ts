@@ -165,6 +165,7 @@ export const TOOL_PROGRAMS: Readonly<Record<string, readonly string[]>> = {
   cassandra: ['cqlsh', 'nodetool'],
   zookeeper: ['zkcli.sh', 'zkcli', 'zkserver.sh'],
   postgresql: ['psql', 'pg_ctl', 'pg_rewind', 'pg_basebackup'],
+  rdbms: ['psql'],
   mysql: ['mysql'],
   mongodb: ['mongosh', 'mongo'],
   redis: ['redis-cli'],

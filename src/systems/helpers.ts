@@ -571,7 +571,7 @@ function quoteValue(value: string): string {
 }
 
 const LOCKING_READ_REMEDY =
-  'the only locking read is a plain FOR UPDATE, which waits for an exclusive lock: read <key> for=update';
+  'the only locking read is a plain FOR UPDATE, which waits for an exclusive lock: read <key> @<host> for=update';
 const UNSUPPORTED_LOCKING_CLAUSES: readonly string[] = [
   'FOR UPDATE NOWAIT',
   'FOR UPDATE SKIP LOCKED',

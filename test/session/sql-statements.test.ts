@@ -81,6 +81,7 @@ const SETTINGS: Readonly<Record<string, readonly string[]>> = {
 const SCENES: readonly (readonly [before: string, after: string])[] = [
   ['', 'commit'],
   ['bo: begin; bo: set x 7;', 'bo: commit; wait 1s; commit'],
+  ['bo: delete x;', 'commit'],
   ['', 'read x & wait 1s; bo: set x 7 & wait 1s; read x & wait 1s; commit'],
 ];
 
