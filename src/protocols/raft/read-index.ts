@@ -3,6 +3,7 @@ import { majoritySize } from '../../core/majority.ts';
 import { otherVoters, votersSelfFirst } from './follower-progress.ts';
 import { findConflictByTerm, lastIndex, termAt } from './log.ts';
 import { raftRules as rules } from './rules.ts';
+import { beginsWithEmptyEntry } from './safety-rules.ts';
 import { traceCommitWait, traceForOp } from './trace.ts';
 import type { PendingRead, RaftEffects, RaftEnv, RaftState } from './types.ts';
 
@@ -35,16 +36,20 @@ export function requestReadIndex(
     effects.send(raft.lead, { kind: 'read-index', requester: from, id, ops });
 }
 
-/** A new leader's commit index may be stale until it commits an entry of its own term. */
-function hasCommittedInTerm({ log, commit, term }: RaftState): boolean {
-  return termAt(log, commit) === term;
+/**
+ * A new leader's commit index may be stale until it commits an entry of its own term. A leader that begins without one
+ * waits only until it has committed all entries of earlier terms.
+ */
+function hasCurrentCommitIndex({ config }: RaftEnv, { log, commit, term }: RaftState): boolean {
+  if (termAt(log, commit) === term) return true;
+  return !beginsWithEmptyEntry(config) && (commit === lastIndex(log) || termAt(log, commit + 1) === term);
 }
 
 function startOrPostponeRead(env: RaftEnv, raft: RaftState, effects: RaftEffects, read: PendingRead): void {
   // This check applies to a single node too, because a power loss can roll back the unflushed
   // commit index. (etcd's raft skips it there, so a read can miss acknowledged entries until the
   // term's first entry is durable.)
-  if (!hasCommittedInTerm(raft)) {
+  if (!hasCurrentCommitIndex(env, raft)) {
     raft.postponed.push(read);
     if (effects.because !== undefined) {
       for (const op of read.ops) traceForOp(effects, op, rules.readPostponed, { leader: env.self, term: raft.term });
@@ -163,7 +168,7 @@ function answerRead(
 
 /** Starts the reads that were waiting for the leader's first commit in its term. */
 export function startPostponedReads(env: RaftEnv, raft: RaftState, effects: RaftEffects): void {
-  if (raft.postponed.length === 0 || !hasCommittedInTerm(raft)) return;
+  if (raft.postponed.length === 0 || !hasCurrentCommitIndex(env, raft)) return;
   const reads = raft.postponed;
   raft.postponed = [];
   let { op } = effects;

@@ -108,6 +108,10 @@ function unappliedWrites({ raft }: EtcdState, { durable, records }: Disk<unknown
   if (raft.applied >= raft.savedIndex) return [];
   const unflushed = new Set(records.slice(durable));
   const entries = raft.log.entries.items.filter((entry) => entry.index > raft.applied && !unflushed.has(entry));
+  return listPuts(entries);
+}
+
+function listPuts(entries: readonly RaftEntry[]): StoredEntry[] {
   return entries.flatMap(({ command }) => {
     const put = command as EtcdWriteCommand | null;
     return put !== null && put.kind === 'put'
@@ -167,7 +171,11 @@ function inspectDisk(disk: Disk<RaftRecord>): NodeState {
       ['term', String(state.term)],
       ['rev', String(store.rev)],
     ],
-    entries: storedValues(sortedByKey(store.keys.map)),
+    // A power loss can roll back the commit index, while the entries above it stay on the disk.
+    entries: [
+      ...storedValues(sortedByKey(store.keys.map)),
+      ...listPuts(entries.filter(({ index }) => index > state.commit)),
+    ],
     internals: { topic: 'term', lines: [`term ${state.term}`] },
     logTopic: 'log',
     log: (isDetailed) =>
