@@ -101,3 +101,10 @@ it.each([
 ])('refuses a faulty question: %#', (body, problem) => {
   expect(lessonWith(body).problems.map(String)).toEqual([expect.stringMatching(problem)]);
 });
+
+it('says what `check` has judged below a history on paper', async () => {
+  const reader = await readerAt('with-bars');
+  await reader.type('sequential');
+  await reader.type('check');
+  expect(textOf(reader)).toContain("history of your sandbox's cops cluster, not of the exercise");
+});
