@@ -5,7 +5,7 @@ import { findOverlappingOperations } from './find-overlapping-operations.ts';
 // whose times disagree with that order.
 
 /** The timestamp of the event with each rank; NaN where there is none. */
-function timesByRank({ count, ranks, call, ret, callUs, returnUs }: HistoryColumns): Float64Array {
+export function timesByRank({ count, ranks, call, ret, callUs, returnUs }: HistoryColumns): Float64Array {
   if (callUs === undefined || returnUs === undefined) return new Float64Array(0);
   const times = new Float64Array(ranks + 1).fill(Number.NaN);
   for (let row = 0; row < count; row++) {

@@ -1,6 +1,7 @@
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import { formatDuration } from '../../core/units.ts';
-import { type HistoryColumns, NEVER, UNKNOWN } from '../../history/columns.ts';
+import { type HistoryColumns, NEVER, READ, UNKNOWN } from '../../history/columns.ts';
+import { timesByRank } from '../../history/sort-by-timestamp.ts';
 import {
   type CheckProgress,
   type ConsistencyModel,
@@ -45,8 +46,8 @@ interface TimedColumns extends HistoryColumns {
 /**
  * Delta-atomicity, checked per key. Writes and unknown outcomes are treated as in `k-staleness`. A
  * key is delta-atomic if it is linearizable after moving the start of every successful read delta
- * microseconds earlier. Only the recorded timestamps count, not event ranks: one operation precedes
- * another if it returned strictly before the other's call. No delta explains a read that returned
+ * microseconds earlier. One operation precedes another if it returned before the other's call.
+ * Of two events with the same timestamp, the one with the lower rank came first. No delta explains a read that returned
  * before any write of its value began.
  *
  * For example, if a write returns at 10 ms and a read that begins at 14 ms still returns the old
@@ -76,15 +77,35 @@ export const tStaleness: ConsistencyModel = {
       return { valid: 'undecided', reason: 'the history has no timestamps, only the order of operations' };
     if (callUs.some((us, i) => i > 0 && us < callUs[i - 1]))
       return { valid: 'undecided', reason: 'the timestamps in the history contradict the order of its operations' };
-    const columns = rankByTimestamp({ ...withEmptyStringAsNil(recorded, types), callUs, returnUs });
+    const ranked = rankByTimestamp(separateTies({ ...withEmptyStringAsNil(recorded, types), callUs, returnUs }));
+    // Staleness is measured from the start of a read, so that keeps its exact time.
+    const columns = {
+      ...ranked,
+      callUs: ranked.callUs.map((us, row) => (ranked.effect[row] === READ ? callUs[row] : us)),
+    };
     return yield* checkTimedHistory(columns, keysWithStringAppends(columns, types), steps, bound);
   },
 };
 
 /**
- * Recomputes event ranks from timestamps. On ties, calls precede returns, so intervals that touch
- * count as concurrent.
+ * Spreads consecutive events with one timestamp over a fraction of a microsecond. A client's second write begins at the
+ * very time at which its first returned, and must not count as concurrent with it.
  */
+function separateTies(columns: TimedColumns): TimedColumns {
+  const times = timesByRank(columns);
+  for (let first = 0, end = 1; first < times.length; first = end++) {
+    while (times[end] === times[first]) end++;
+    const gapUs = times[end] > times[first] ? Math.min(1, times[end] - times[first]) : 1;
+    for (let rank = first + 1; rank < end; rank++) times[rank] += (gapUs * (rank - first)) / (2 * (end - first));
+  }
+  return {
+    ...columns,
+    callUs: Float64Array.from(columns.call, (rank) => times[rank]),
+    returnUs: columns.returnUs.map((us, row) => (columns.ret[row] === NEVER ? us : times[columns.ret[row]])),
+  };
+}
+
+/** Recomputes event ranks from timestamps, which may order a return differently. */
 function rankByTimestamp(columns: TimedColumns): TimedColumns {
   const { count, status, callUs, returnUs } = columns;
   const returns = Float64Array.from(returnUs, (us, i) => (status[i] === UNKNOWN ? Number.POSITIVE_INFINITY : us));
@@ -297,6 +318,6 @@ function describeStaleRead(
   const proof = firstReturn[newer];
   const readText = `#${id[read]} read ${formatRowValue(columns, read)}`;
   const proofText = `#${id[proof]} had ${proof === write[newer] ? 'written' : 'read'} ${formatRowValue(columns, proof)}`;
-  const lag = formatDuration(lagUs(older, newer));
-  return `${readText} ${lag} after ${proofText}; reversing the order of the writes would not reduce the staleness`;
+  const lag = formatDuration(Math.max(0, Math.ceil(lagUs(older, newer))));
+  return `${readText}, ${lag} after ${proofText}; reversing the order of the writes would not reduce the staleness`;
 }

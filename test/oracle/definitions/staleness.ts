@@ -73,8 +73,10 @@ export function stalenessUs(history: History): number {
     );
   const candidates = [...new Set([0, ...gaps.filter((gap) => gap > 0)])].sort((a, b) => a - b);
   const found = candidates.find((us) => {
-    const begins = (op: Op): number => rankToTimeUs(op.call) - (isRead(op) ? us : 0);
-    return isKAtomic(ops, (a, b) => a !== b && a.status !== UNKNOWN && rankToTimeUs(a.ret) < begins(b), 1);
+    // Ranks tell which of two events with one timestamp came first.
+    const endsBefore = (a: Op, b: Op): boolean =>
+      isRead(b) ? rankToTimeUs(a.ret) < rankToTimeUs(b.call) - us : a.ret < b.call;
+    return isKAtomic(ops, (a, b) => a !== b && a.status !== UNKNOWN && endsBefore(a, b), 1);
   });
   return found ?? Number.POSITIVE_INFINITY;
 }
