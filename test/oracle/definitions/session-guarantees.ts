@@ -33,19 +33,25 @@ function existsSourceChoice(
 }
 
 /**
- * After a process writes a key, it never reads the initial value or one of its own earlier writes.
+ * After a process writes a key, it never reads the initial value, one of its own earlier writes, or a write that it had
+ * read by then.
  */
 export function satisfiesReadYourWrites(history: History): boolean {
   const ops = effectiveOps(history);
   const ownWrites = (read: Op): readonly Op[] =>
     ops.filter((w) => writesValue(w) && w.key === read.key && precedesInSession(w, read));
-  return ops
-    .filter(observesValue)
-    .every((read) =>
-      candidateSources(ops, read).some(
-        (source) => !ownWrites(read).some((w) => source === undefined || precedesInSession(source, w)),
-      ),
-    );
+  return processesOf(ops).every((process) =>
+    [0, 1, 2].every((key) => {
+      const reads = ops.filter((op) => observesValue(op) && op.process === process && op.key === key);
+      return existsSourceChoice(ops, reads, (chosen) => {
+        const isOlder = (source: ReadSource, write: Op): boolean =>
+          source === undefined ||
+          precedesInSession(source, write) ||
+          reads.some((read, i) => chosen[i] === source && (read === write || precedesInSession(read, write)));
+        return reads.every((read, i) => !ownWrites(read).some((write) => isOlder(chosen[i], write)));
+      });
+    }),
+  );
 }
 
 /**

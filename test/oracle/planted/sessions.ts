@@ -9,20 +9,21 @@ export const sessionGuaranteeBugs = [
   ...defineBugs({ model: readYourWrites, path: 'sessions/read-your-writes.ts' }, [
     [
       'a process may read the initial value after writing',
-      'if (source === INITIAL_STATE) continue;',
-      'if (source === INITIAL_STATE) return true;',
+      'source !== INITIAL_STATE && (',
+      'source === INITIAL_STATE || (',
     ],
-    ['a process may read only its own last write', 'if (process[source] !== process[row] || ', 'if ('],
+    ['a process may read only its own last write', '(process[source] !== process[row] || ', '('],
+    [
+      'a process may read a write again after overwriting it',
+      'if (reads.at(-1)?.lastWrite === lastWrite) continue;',
+      'if (reads.length > 0) continue;',
+    ],
     [
       'a write with an unknown outcome precedes the rest of its session',
       'if (status[row] === OK && isWrite(columns, row)) lastOwnWrite[k] = row;',
       'if (isWrite(columns, row)) lastOwnWrite[k] = row;',
     ],
-    [
-      'a process may read any of its earlier writes',
-      'source >= last || status[source] !== OK) return true;',
-      'source >= 0) return true;',
-    ],
+    ['a process may read any of its earlier writes', 'status[source] !== OK)) sources', 'source >= 0)) sources'],
   ]),
   ...defineBugs({ model: monotonicReads, path: 'sessions/monotonic-reads.ts' }, [
     [
