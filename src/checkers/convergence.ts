@@ -15,7 +15,8 @@ import { keysWithStringAppends } from './shared/string-appends.ts';
  * every update in D had returned. A key without final reads is valid. Otherwise it is invalid in
  * exactly these cases:
  * - Registers (with or without compare-and-set) and string maps. A value is settled if an update in
- *   D wrote it and no update in D began after that one returned; if D is empty, nil is settled. A
+ *   D wrote it and no update in D began after that one returned; if D is empty, nil is settled.
+ *   So is the read's agreed value, in a simulated run. A
  *   value is pending if an update in U wrote it. Invalid: a final read of a value that is neither,
  *   or two final reads of different values, neither of them pending. For a key with string appends:
  *   two final reads differ and U is empty.
@@ -25,8 +26,8 @@ import { keysWithStringAppends } from './shared/string-appends.ts';
  *   final read lacks an element that D added and neither D nor U removes; or two final reads differ
  *   (as sets, or for lists as sequences) after ignoring the elements that U touches.
  *
- * One client may read from several nodes. If the history names them, a valid key is checked again with each node's last
- * read in place of each process's. If those differ, it is undecided, because the nodes may have converged since.
+ * One client may read from several nodes. If the history names them, a valid key is undecided if the final reads at
+ * two nodes differ, because they may converge later.
  *
  * It does not check that removed elements stay removed, or anything before the final reads.
  */
@@ -60,13 +61,19 @@ export const convergence: ConsistencyModel = {
         return { valid: true, reason: 'there is nothing to compare: no read began after all writes had ended' };
       const finding = compareReads(finalState);
       const reads = statesByNode?.[finalState.key].reads ?? [];
-      if (finding.valid !== true || reads.length < 2 || compareReads({ ...finalState, reads }).valid !== false)
-        return finding;
+      if (finding.valid !== true || new Set(reads.map(contentOf)).size < 2) return finding;
       const ids = reads.map((row) => `#${columns.id[row]}`).join(', ');
       return {
         valid: 'undecided',
         reason: `the last reads at different nodes (${ids}) disagree; read from each of them again`,
       };
+    }
+
+    /** Equal for two reads that returned the same. The order of a set's elements does not count. */
+    function contentOf(read: number): string {
+      const code = columns.value[read];
+      if (types[columns.key[read]].name !== 'set') return String(code);
+      return String(Array.from(columns.dictionary.elements(code) ?? []).sort());
     }
 
     function compareReads(finalState: FinalKeyState): Finding {

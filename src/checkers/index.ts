@@ -2,7 +2,8 @@ import { runToCompletion } from '../core/run-to-completion.ts';
 import { didYouMean } from '../core/suggest.ts';
 import type { HistoryColumns } from '../history/columns.ts';
 import type { Operation } from '../history/operation.ts';
-import { operationsToColumns } from '../history/operations-to-columns.ts';
+import { operationsToColumns, siblingsProblem } from '../history/operations-to-columns.ts';
+import { withAgreedValues } from './agreed-values.ts';
 import { constantTotalModel, noDebtsModel } from './bank-invariants.ts';
 import { causal, causalConvergent, pram, weakCausal } from './causal.ts';
 import { convergence } from './convergence.ts';
@@ -49,18 +50,21 @@ function withSessionsAsProcesses(model: ConsistencyModel): ConsistencyModel {
 
 /** All supported consistency models, strongest first. */
 export const models: readonly ConsistencyModel[] = [
+  linearizable,
+  withAgreedValues(withSessionsAsProcesses(sequential)),
+  strictSerializable,
   ...[
-    linearizable,
-    withSessionsAsProcesses(sequential),
-    strictSerializable,
     withSessionsAsProcesses(strongSessionSerializable),
     serializable,
-  ],
-  ...[withSessionsAsProcesses(strongSessionSnapshotIsolation), snapshotIsolation, readCommitted, readUncommitted],
-  ...[causal, causalConvergent, weakCausal, pram].map(withSessionsAsProcesses).map(withLinearizableFallback),
-  ...[writesFollowReads, readYourWrites, monotonicReads, monotonicWrites]
+    withSessionsAsProcesses(strongSessionSnapshotIsolation),
+    snapshotIsolation,
+    readCommitted,
+    readUncommitted,
+  ].map(withAgreedValues),
+  ...[causal, causalConvergent, weakCausal, pram, writesFollowReads, readYourWrites, monotonicReads, monotonicWrites]
     .map(withSessionsAsProcesses)
-    .map(withLinearizableFallback),
+    .map(withLinearizableFallback)
+    .map(withAgreedValues),
   ...[regularRegister, kStaleness, tStaleness],
   ...[convergence, noLostWrite, setFullModel, uniqueIds, noDebtsModel, constantTotalModel],
 ];
@@ -99,6 +103,10 @@ export function findUnsupportedKey(
   return type === undefined ? undefined : { key: columns.keys[at], type };
 }
 
+/** The id of a read of siblings that the model cannot check. Only the eventual models take the union of sibling sets. */
+export const findUncheckableSiblings = (model: ConsistencyModel, { columns }: TypedHistory): number | undefined =>
+  model.eventual === true ? undefined : columns.siblingRead;
+
 /**
  * Checks the operations of a simulator session, given in invocation order. Rows in the verdict
  * index `operations`. An unsupported history is undecided.
@@ -117,6 +125,8 @@ export function checkOperations(
       valid: 'undecided',
       reason: `${model.name} cannot check ${unsupported.key}, which has type ${unsupported.type.name}`,
     };
+  const siblingRead = findUncheckableSiblings(model, recorded);
+  if (siblingRead !== undefined) return { valid: 'undecided', reason: siblingsProblem(siblingRead).what };
   return runToCompletion(model.check(recorded, options));
 }
 

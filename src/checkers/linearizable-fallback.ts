@@ -1,19 +1,21 @@
 import { linearizable } from './linearizable.ts';
 import type { CheckerOptions, CheckProgress, ConsistencyModel, TypedHistory } from './model.ts';
+import { strictSerializable } from './transactions/serializable.ts';
 
 /** A small step budget, enough for histories that are linearizable without much backtracking. */
 const STEPS_PER_OPERATION = 4;
 const BASE_STEPS = 10_000;
 
 /**
- * True if a short search shows the history to be linearizable. It then satisfies every weaker
- * model: a process runs one operation at a time, so real-time order includes program order.
+ * True if a short search shows the history to be linearizable, or its transactions to be strictly serializable. It
+ * then satisfies every weaker model: a process runs one operation at a time, so real-time order includes program order.
  */
 export function* isEasilyLinearizable(
   recorded: TypedHistory,
   { steps }: CheckerOptions,
 ): Generator<CheckProgress, boolean> {
-  const { valid } = yield* linearizable.check(recorded, {
+  const model = recorded.columns.transactions === undefined ? linearizable : strictSerializable;
+  const { valid } = yield* model.check(recorded, {
     verdictOnly: true,
     steps: Math.min(steps, STEPS_PER_OPERATION * recorded.columns.count + BASE_STEPS),
   });

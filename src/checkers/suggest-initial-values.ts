@@ -66,8 +66,8 @@ function hasFailedWrite({ status, effect, value }: HistoryColumns, witness: read
 }
 
 /** False if the key has been given an initial value. */
-function startsAsNil({ initial, keys }: HistoryColumns, key: number): boolean {
-  return (initial?.get(keys[key]) ?? NO_VALUE) === NO_VALUE;
+function startsAsNil({ initial }: HistoryColumns, key: number): boolean {
+  return (initial?.[key] ?? NO_VALUE) === NO_VALUE;
 }
 
 /**

@@ -10,6 +10,8 @@ interface SessionChain {
 /** The end of a process's name that tells it from its client's other processes, as in `you#2`. The first has none. */
 const PROCESS_NUMBER = /(#\d+)?$/;
 
+export const clientOfProcess = (process: string): string => process.replace(PROCESS_NUMBER, '');
+
 /** Appends `suffix` to the name of a process's client, so that `you` and `you#2` still share a client. */
 export const withClientSuffix = (process: string, suffix: string): string =>
   process.replace(PROCESS_NUMBER, (number) => `${suffix}${number}`);
@@ -40,7 +42,7 @@ export function assignClientSessions({
   for (let i = 0; i < count; i++) {
     const code = process[i];
     let client = clientOf.get(code);
-    if (client === undefined) clientOf.set(code, (client = (dictionary.text(code) ?? '').replace(PROCESS_NUMBER, '')));
+    if (client === undefined) clientOf.set(code, (client = clientOfProcess(dictionary.text(code) ?? '')));
     let clientChains = chains.get(client);
     if (clientChains === undefined) chains.set(client, (clientChains = []));
     const k = key[i];

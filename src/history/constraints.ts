@@ -4,7 +4,8 @@ import { NO_VALUE, type ValueDictionary } from './value-dictionary.ts';
 /**
  * What a transaction knew about a key's value, beyond what its reads and writes can express. It held after the first
  * `position` of them. A `cas` that failed its comparison gives `is-not`. A counter's 0 is recorded as no value, because
- * an increment cannot tell the two apart, so `is` follows each other read or write of either. An `add` is an increment by
+ * an increment cannot tell the two apart, so `is` follows each other read or write of either. It also precedes a write
+ * that replaced a value which the transaction had missed. An `add` is an increment by
  * `value` that has no recorded read, because its outcome is unknown or its sum is not exact.
  */
 export type Constraint<Value = number> = readonly [

@@ -61,6 +61,8 @@ export class Trial {
   readonly durationsUs: number[] = [];
   /** The number of faults injected or repaired. */
   faults = 0;
+  /** Whether writes are followed as in a session, which is slower. The history then has agreed values. */
+  followsWrites = false;
   private readonly statementCache: StatementCache;
   private commandNumber = 1;
   private eventsLeft: number;
@@ -99,7 +101,7 @@ export class Trial {
     const { command, args } = statement;
     const fromUs = this.state.world.nowUs;
     const context = this.createContext(statement, ++this.commandNumber);
-    context.needsOutput = false;
+    context.needsOutput = this.followsWrites;
     const end = this.finish(context, runCommand(context, command, args));
     if (end === undefined) return 'budget-exhausted';
     if (isProblem(end)) return 'refused';

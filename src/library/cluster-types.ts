@@ -36,7 +36,8 @@ export interface RunResult extends ResultRow {
 }
 
 /** A client operation or a whole transaction, in the format of `history --json`. */
-export interface ClusterOperation extends Pick<ResultRow, 'n' | 'kind' | 'at' | 'return' | 'expected' | 'process'> {
+export interface ClusterOperation
+  extends Pick<ResultRow, 'n' | 'kind' | 'at' | 'return' | 'expected' | 'process' | 'agreed'> {
   /** `unknown` also if the operation is still running. */
   readonly outcome: 'ok' | 'fail' | 'unknown';
   /** The duration in virtual milliseconds, unless the outcome is unknown. */
@@ -55,6 +56,8 @@ export interface ClusterOperation extends Pick<ResultRow, 'n' | 'kind' | 'at' | 
   readonly ops?: readonly (readonly [f: 'r' | 'w', key: string, value: StoredValue])[];
   /** What else it knew about a key's value, after the first `position` of its `ops`. */
   readonly constraints?: readonly (readonly [position: number, f: 'is' | 'is-not', key: string, value: StoredValue])[];
+  /** In a history with transactions, in place of `agreed`: the agreed values of its keys. */
+  readonly agreedValues?: readonly (readonly [key: string, value: StoredValue])[];
   /** True if a read returned concurrent values, which `check` refuses. */
   readonly siblings?: true;
 }

@@ -5,6 +5,7 @@ import type { System } from '../systems/index.ts';
 import type { Block } from '../view/block.ts';
 import type { CommandWording } from '../view/operation-result.ts';
 import type { ResultRecord } from '../view/view-model.ts';
+import { noteAgreedValues } from './agreed-values.ts';
 import type { Branches } from './branches.ts';
 import type { ExecutionContext } from './execution-context.ts';
 import { updateFaultLog } from './fault-intervals.ts';
@@ -237,6 +238,7 @@ export function* runCommand<A>(
   const startUs = state.world.nowUs;
   const keepsRecords = changesWorld && context.needsOutput;
   if (keepsRecords && !isOperation) sampleBeforeCommand(state, isFaultOrRepair);
+  if (keepsRecords && isFaultOrRepair) noteAgreedValues(state, n);
   const result = yield* command.run(context, args);
 
   const mayHaveChangedFaults = state.world.changedUs >= startUs;

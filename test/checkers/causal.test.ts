@@ -225,10 +225,10 @@ describe('the explanation of a causal violation', () => {
       expect(summarize(model, ...answered)).toEqual([
         false,
         [1, 2, 3, 4, 5],
-        '#5 read no value although it comes causally after #1, which wrote a',
+        '#5 read no value although it comes causally after #1, which wrote "a"',
       ]);
     expect(summarize(pram, w('p', 'x', 'a'), w('p', 'y', 'b'), r('q', 'y', 'b'), r('q', 'x', null))[2]).toBe(
-      '#4 read no value although its process must already have seen #1, which wrote a',
+      '#4 read no value although its process must already have seen #1, which wrote "a"',
     );
     expect(summarize(pram, ...answered)).toEqual([true, undefined, undefined]);
     expect(
@@ -290,7 +290,7 @@ describe('the explanation of a causal violation', () => {
     expect(summarize(weakCausal, ...history, ...late)).toEqual([
       false,
       [1, 2, 3, 4, 5, 6, 7, 8, 9],
-      'no causal order is valid, whichever of the identical writes was read; in one case, #9 read a from #1 although it comes causally after #2, which wrote b and follows #1',
+      'no causal order is valid, whichever of the identical writes was read; in one case, #9 read "a" from #1 although it comes causally after #2, which wrote "b" and follows #1',
     ]);
   });
 });

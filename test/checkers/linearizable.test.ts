@@ -222,7 +222,7 @@ describe('a witness', () => {
     expect(reason(init, apple, op(3, 'read', 'apple', 5, 6), op(4, 'read', 'init', 7, 8))).toEqual([
       false,
       [1, 2, 4],
-      '#4 read init although #2 had written apple before #4 began',
+      '#4 read "init" although #2 had written "apple" before #4 began',
     ]);
     expect(reason(init, op(3, 'read', 'pear', 5, 6))).toEqual([false, [3], '#3 read pear, which had not been written']);
     expect(

@@ -45,7 +45,15 @@ describe('each session guarantee', () => {
     expect(violated('p w x 1', 'p w x 2', 'q r x 2', 'q r x 1')).toEqual(['monotonic-reads', 'monotonic-writes']);
     expect(violated('p w x 1', 'q r x 1', 'q w x 2', 'r r x 2', 'r r x 1')).toEqual(['writes-follow-reads']);
     expect(violated('p w x 1', 'p w x 2', 'p w y 3', 'q r y 3', 'q r x 1')).toEqual(['monotonic-writes']);
-    expect(violated('p w x 1', 'q w x 2', 'p r x 2', 'p w x 3', 'p r x 2')).toEqual([]);
+    expect(violated('p w x 1', 'q w x 2', 'p r x 2', 'p w x 3', 'q r x 2')).toEqual([]);
+  });
+
+  it('takes a write that a process had read as older than its own next write', () => {
+    expect(violated('q w x 4', 'p r x 4', 'p w x 5', 'p r x 4')).toEqual(['read-your-writes']);
+    expect(violated('q w x 4', 'p w x 5', 'p r x 4')).toEqual([]);
+    const twice = ['q w x 4', 'r w x 4', 'p r x 4', 'p w x 5', 'p r x 4'];
+    expect(violated(...twice)).toEqual([]);
+    expect(violated(...twice, 'p w x 6', 'p r x 4')).toEqual(['read-your-writes']);
   });
 
   it('tracks read dependencies across processes', () => {
@@ -113,7 +121,7 @@ describe('the explanation of a violation', () => {
     expect(summarize(monotonicWrites, 'p w x 1', 'p w x 2', 'p w y 3', 'q r y 3', 'q r x 1')).toEqual([
       false,
       [1, 2, 3, 4, 5],
-      '#5 read 1 after #4 had read 3, before which the same process wrote #2',
+      '#5 read 1 after #4 had read 3, although p had written 2 in #2 before writing that',
     ]);
     expect(summarize(writesFollowReads, 'q w x 1', 'p r x 1', 'p w y 2', 's w z 9', 'r r y 2', 'r r x nil')).toEqual([
       false,
@@ -208,12 +216,14 @@ class SessionOracle {
     return this.all().every((r) => {
       if (!this.isRead(r)) return true;
       const s = this.source(r);
+      const wasReadBy = (w: number): boolean =>
+        this.all().some((e) => this.isRead(e) && this.source(e) === s && (e === w || this.sessionOrder(e, w)));
       return !this.all().some(
         (w) =>
           this.isWrite(w) &&
           this.ops[w]?.key === this.ops[r]?.key &&
           this.sessionOrder(w, r) &&
-          (s < 0 || this.sessionOrder(s, w)),
+          (s < 0 || this.sessionOrder(s, w) || wasReadBy(w)),
       );
     });
   }

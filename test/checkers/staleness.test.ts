@@ -222,7 +222,7 @@ describe('string appends', () => {
     expect(measure(regularRegister, 'p w x a @1-2', 'p + x b @3-9', 'q r x ab @4-5', 'q r x a @6-7')).toBe(true);
     expect(measure(regularRegister, ...both, 'q r x a')).toEqual([
       false,
-      '#3 read a, which no order of #1 and #2 produces',
+      '#3 read "a", which no order of #1 and #2 produces',
     ]);
     expect(measure(regularRegister, ...both, 'q r x c')).toEqual([false, '#3 read c, which had not been written']);
   });
@@ -274,7 +274,8 @@ describe('t-staleness', () => {
     expect(checkModel(tStaleness, history, { bound: 1009 })).toMatchObject({
       valid: false,
       witness: [0, 1, 2],
-      reason: '#3 read 1 1 ms after #2 had written 2; reversing the order of the writes would not reduce the staleness',
+      reason:
+        '#3 read 1, 1 ms after #2 had written 2; reversing the order of the writes would not reduce the staleness',
       figures: [{ name: 'staleness', value: 1010, unit: 'us' }],
     });
   });
@@ -290,7 +291,7 @@ describe('t-staleness', () => {
     const x = ['p w x 1 @40-50', 'p w x 2 @60-70', 'q r x 1 @80-90'];
     expect(summarize(...y, ...x)).toEqual([
       true,
-      'worst case: #6 read 1 0.01 ms after #5 had written 2; reversing the order of the writes would not reduce the staleness',
+      'worst case: #6 read 1, 0.01 ms after #5 had written 2; reversing the order of the writes would not reduce the staleness',
       staleness(10),
     ]);
     expect(

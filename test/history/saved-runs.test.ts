@@ -7,8 +7,9 @@ import { isProblem } from '../../src/core/problem.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import { formatJsonRow } from '../../src/frontends/run/jsonl.ts';
 import { readHistory } from '../../src/history/read.ts';
-import { formatJsonHistory } from '../../src/history/serialize.ts';
+import { formatEdnHistory, formatJsonHistory } from '../../src/history/serialize.ts';
 import { historyOf } from '../../src/library/cluster.ts';
+import { check } from '../../src/library/index.ts';
 import { parseHistoryInput } from '../../src/library/input.ts';
 import { propertyRuns } from '../harness/run-counts.ts';
 import {
@@ -170,6 +171,45 @@ it('leaves convergence undecided in every saved form if the last reads at two no
   const lines = ['use riak r=1 w=1', 'partition c', 'set x 1', 'read x@c', 'read x@a'];
   const steps = lines.map((line) => ({ line, execute: executeVerbatim }));
   expect(expectAgreement(session, runSteps(session, steps)).convergence).toBe('undecided');
+});
+
+it.each([
+  ['use async; set x 1; partition c; ana: set x 2; ana: read x@c', 'read-your-writes'],
+  ['use async; set x 1; delete x; partition c; ana: set x 2; ana: read x@c', 'read-your-writes'],
+  ['use async; set x on; partition c; ana: set x off; bo: read x@b; bo: read x@c', 'monotonic-reads'],
+  ['use couchdb a b; ben@b: set seat ben; ana@a: set seat ana', 'linearizable'],
+  ['use couchdb a b; set x 1; replicate a b; bo@b: read x; set x 2; bo@b: delete x', 'linearizable'],
+])('finds in every saved form that %s violates %s', (line, model) => {
+  const session = openSeededSession('etcd', 1);
+  expect(expectAgreement(session, executeVerbatim(session, line))[model]).toBe(false);
+  const edn = formatEdnHistory(session.operations()).join('\n');
+  expect(check(edn, { models: model }).valid).toBe(false);
+});
+
+describe('a saved run with a setup', () => {
+  const session = openSeededSession('async', 1);
+  executeVerbatim(session, 'set x 1; partition c; ana: set x 2; ana: read x@c');
+  const withAgreed = (agreed) => historyOf(session).map((row, i) => (i === 0 ? row : { ...row, agreed }));
+  const judge = (rows) => check(rows, { models: 'read-your-writes' }).valid;
+
+  it('keeps the verdict of a plain history if it has no agreed values', () => {
+    expect([undefined, null, '1', 1].map((agreed) => judge(withAgreed(agreed)))).toEqual([true, true, false, false]);
+  });
+
+  it.each([[true], [{}], [['1', '2']]])('is refused with its line if an agreed value is %j', (agreed) => {
+    expect(() => judge(withAgreed(agreed))).toThrow(/history:2.*"agreed" is not a value/);
+  });
+});
+
+it('lets only the eventual models check a read of sibling sets, in every saved form', () => {
+  const session = openSeededSession('etcd', 1);
+  const script =
+    'use dynamo merge=none r=1 w=1; partition c; ana@a: append s 1; bo@c: append s 2; heal; settle; read s';
+  for (const columns of Object.values(readSavedForms(session, executeVerbatim(session, script)))) {
+    const names = listSupportedModels(resolveDataTypes(columns, undefined, 'rows')).map(({ name }) => name);
+    expect(names).toEqual(['convergence', 'no-lost-write', 'set-full']);
+  }
+  expect(() => check(historyOf(session))).toThrow(/returned siblings.*convergence, no-lost-write, set-full/s);
 });
 
 describe('the scripts of the chapters', () => {

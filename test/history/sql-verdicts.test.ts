@@ -41,13 +41,28 @@ it.each([
   ['use mysql a b; set x 1; begin; rollback @b & commit @b & set x 2; rollback; read x', LEVELS[0]],
   ['use mysql a b; set x 1; begin; set x 2; commit @b & begin; rollback; read x', LEVELS[0]],
   // A failed comparison.
-  [UNTRACKED_CAS, 'serializable'],
+  [UNTRACKED_CAS, 'snapshot-isolation'],
   ['set x 0; begin; cas x none 5; set y 1; commit; read y', LEVELS[0]],
   ['set x 0; begin; cas x 1 2; set x 1; cas x 0 2; commit; cas x 0 2', LEVELS[0]],
   ['set x 0; begin; read x; ben: set x 1; cas x 0 2; commit', 'read-committed'],
   ['set x 0; begin; read x; ben: set x 1; cas x 0 2; rollback', LEVELS[0]],
   [`${FAILOVER}; cas x 1 2 @b`, 'serializable'],
   [`${FAILOVER}; begin @b; cas x 1 2; rollback`, LEVELS[0]],
+  // The setup comes first.
+  [
+    'set x 1; set y 1; p: begin; q: begin; p: read y; q: read x; p: set x 0; q: set y 0; p: commit; q: commit',
+    LEVELS[2],
+  ],
+  ['set x 5; set y 5; p: begin; p: read x; begin; set x 6; set y 4; commit; p: read y; p: commit', 'read-committed'],
+  [
+    'add n 1; set x 1; set y 1; p: begin; q: begin; p: read y; q: read x; p: delete x; q: set y 0; p: commit; q: commit',
+    LEVELS[2],
+  ],
+  // A lost update that no later read shows.
+  ['set x 1; begin; read x; ben: set x 2; set x 7; commit', 'read-committed'],
+  ['use mysql; set x 1; begin; read x; ben: delete x; set x 7; commit', 'read-committed'],
+  ['set x 1; begin; read x; ben: set x 2; set x 7; rollback', LEVELS[0]],
+  ['set x 1; begin; read x; ben: set x 2; ben: set x 1; set x 7; commit', LEVELS[0]],
   // Text that looks like a list or an empty cell.
   ['use mysql; begin; set name "Doe, Jane"; commit; read name; cas name "Doe, Jane" 1', LEVELS[0]],
   ['begin; set x "[1]"; set y ""; commit; read x; read y', LEVELS[0]],

@@ -1,6 +1,7 @@
 import { unreachable } from '../../core/unreachable.ts';
-import { CAS, formatColumnValue, type HistoryColumns } from '../../history/columns.ts';
+import { CAS, type HistoryColumns } from '../../history/columns.ts';
 import { type Explanation, explainUnsourcedRead, prefixExplanation, toExplanation } from '../shared/explanation.ts';
+import { describeValue } from '../shared/format.ts';
 import { INITIAL_STATE } from '../shared/reads-from.ts';
 import type { CausalCheck, CausalViolation, RequiredOrdering } from './checks.ts';
 import { NONE } from './effective-operations.ts';
@@ -87,7 +88,7 @@ function describeOrdering(columns: HistoryColumns, { from, to, by }: RequiredOrd
 
 function observedValue(columns: HistoryColumns, row: number): string {
   const code = columns.effect[row] === CAS ? columns.expected[row] : columns.value[row];
-  return formatColumnValue(columns, columns.key[row], code) ?? 'no value';
+  return describeValue(columns, columns.key[row], code) ?? 'no value';
 }
 
 function describeRead(columns: HistoryColumns, row: number): string {
@@ -95,6 +96,6 @@ function describeRead(columns: HistoryColumns, row: number): string {
 }
 
 function describeWrite(columns: HistoryColumns, row: number): string {
-  const text = formatColumnValue(columns, columns.key[row], columns.value[row]);
+  const text = describeValue(columns, columns.key[row], columns.value[row]);
   return text === null ? 'deleted it' : `wrote ${text}`;
 }

@@ -8,6 +8,7 @@ import { computeReadsFrom, NOT_A_READ, type ReadsFrom, THIN_AIR } from '../share
 export function extractSubhistory(columns: HistoryColumns, rows: readonly number[]): HistoryColumns {
   const numbers = (column: Int32Array): Int32Array => Int32Array.from(rows, (row) => column[row]);
   const bytes = (column: Uint8Array): Uint8Array => Uint8Array.from(rows, (row) => column[row]);
+  const { initial } = columns;
   const newKeyIndex = new Map<number, number>();
   for (const row of rows) if (!newKeyIndex.has(columns.key[row])) newKeyIndex.set(columns.key[row], newKeyIndex.size);
   return {
@@ -24,6 +25,7 @@ export function extractSubhistory(columns: HistoryColumns, rows: readonly number
     call: numbers(columns.call),
     ret: numbers(columns.ret),
     keys: [...newKeyIndex.keys()].map((key) => columns.keys[key]),
+    ...(initial && { initial: [...newKeyIndex.keys()].map((key) => initial[key]) }),
   };
 }
 

@@ -26,7 +26,10 @@ export function checkRegisterConvergence(
   const checkedReads = reads.filter((read) => !pendingValues.has(value[read]));
   if (!hasAppends) {
     const settled = settledValues(columns, acknowledged);
-    const staleRead = checkedReads.find((read) => !settled.has(value[read]));
+    // If every replica has the value, they have converged, even if a later write has lost a conflict with it.
+    const isAgreed = (read: number): boolean =>
+      columns.agreed?.[read]?.some(([, code]) => code === value[read]) === true;
+    const staleRead = checkedReads.find((read) => !settled.has(value[read]) && !isAgreed(read));
     if (staleRead !== undefined) return staleReadFinding(columns, acknowledged, staleRead);
   }
 
@@ -63,9 +66,11 @@ function staleReadFinding(columns: HistoryColumns, acknowledged: readonly number
       witness: [read],
       ...explainUnsourcedRead(id[read], formatRowValue(columns, read), 'written'),
     };
+  const write = describePastWrite(columns, newest);
+  const when = sources.length === 0 ? `${write} earlier` : `since ${write}`;
   return {
     valid: false,
     witness: sortedUniqueRows([...sources, newest, read]),
-    reason: `${readText} although #${id[newest]} had ${describePastWrite(columns, newest)} later and all writes had ended`,
+    reason: `${readText} although #${id[newest]} had ${when} and all writes had ended`,
   };
 }

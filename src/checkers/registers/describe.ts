@@ -1,8 +1,9 @@
 import { clipInput, joinWithAnd } from '../../core/text.ts';
-import { formatColumnValue, type HistoryColumns, operationAt } from '../../history/columns.ts';
+import { formatColumnValue, type HistoryColumns, isSimulatedRun, operationAt } from '../../history/columns.ts';
 import type { Operation } from '../../history/operation.ts';
 import { NO_VALUE, unquoteText } from '../../history/value-dictionary.ts';
 import { type Explanation, explainUnsourcedRead } from '../shared/explanation.ts';
+import { quoteTypedValue } from '../shared/format.ts';
 
 const MAX_ANALYZED_OPERATIONS = 200;
 const MAX_LISTED_IDS = 12;
@@ -16,7 +17,9 @@ export function describeRegisterViolation(
   rows: readonly number[],
   isString: boolean,
 ): string | Explanation {
-  const witness = rows.map((row) => (isString ? unquoteValues(operationAt(columns, row)) : operationAt(columns, row)));
+  let witness = rows.map((row) => operationAt(columns, row));
+  if (isSimulatedRun(columns)) witness = witness.map((op) => mapValues(op, quoteTypedValue));
+  else if (isString) witness = witness.map((op) => mapValues(op, unquoteText));
   // A witness that could not be shrunk is too large to explain by one pair of operations.
   if (witness.length > MAX_ANALYZED_OPERATIONS) return describeNoValidOrder(witness);
   const reads = witness.filter((op) => op.status === 'ok' && op.effect !== 'write');
@@ -36,9 +39,9 @@ export function describeRegisterViolation(
   return describeNoValidOrder(witness);
 }
 
-function unquoteValues({ value, expected, ...rest }: Operation): Operation {
-  const raw = typeof value === 'string' ? unquoteText(value) : value;
-  return { ...rest, value: raw, ...(expected === undefined ? {} : { expected: unquoteText(expected) }) };
+function mapValues({ value, expected, ...rest }: Operation, convert: (text: string) => string): Operation {
+  const converted = typeof value === 'string' ? convert(value) : value;
+  return { ...rest, value: converted, ...(expected === undefined ? {} : { expected: convert(expected) }) };
 }
 
 /**
@@ -104,7 +107,8 @@ function describeStaleRead(read: Operation, writes: readonly Operation[], initia
   if (overwrite === undefined) return undefined;
   const written = overwrite.value ?? initial;
   const action = written === null ? 'had deleted it' : `had written ${formatValue(written)}`;
-  return `#${read.id} read ${formatValue(value ?? initial)} although #${overwrite.id} ${action} before #${read.id} began`;
+  const verb = read.effect === 'cas' ? 'succeeded by finding' : 'read';
+  return `#${read.id} ${verb} ${formatValue(value ?? initial)} although #${overwrite.id} ${action} before #${read.id} began`;
 }
 
 /** Describes a read that returned an older value after another read had returned a newer one. */

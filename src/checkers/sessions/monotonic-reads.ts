@@ -1,4 +1,5 @@
 import { OK } from '../../history/columns.ts';
+import { describeClient } from '../shared/format.ts';
 import { PairInterner } from '../shared/pair-interner.ts';
 import { INITIAL_STATE } from '../shared/reads-from.ts';
 import { assignOldestSources, createSessionModel, type SessionGuarantee, type SessionViolation } from './guarantee.ts';
@@ -60,7 +61,7 @@ class ReadTracker {
     const newest = this.newestWrite[writerId];
     if (newest > source && status[source] === OK) {
       const read = this.newestWriteRead[writerId];
-      const reason = `${describeReadAfter(columns, row, read)}, which the same process had written after ${formatReadValue(columns, row)}`;
+      const reason = `${describeReadAfter(columns, row, read)}, which ${describeClient(columns, newest)} had written after ${formatReadValue(columns, row)}`;
       return { rows: [source, newest, read, row], reason };
     }
 

@@ -1,4 +1,5 @@
 import { OK } from '../../history/columns.ts';
+import { describeClient, describePastWrite } from '../shared/format.ts';
 import { PairInterner } from '../shared/pair-interner.ts';
 import { INITIAL_STATE } from '../shared/reads-from.ts';
 import { assignOldestSources, createSessionModel, type SessionGuarantee, type SessionViolation } from './guarantee.ts';
@@ -49,7 +50,7 @@ class WriterTracker {
       const newer = this.latestOfKey[keyWriter];
       if (newer > source) {
         const read = this.latestOfKeyRead[keyWriter];
-        const reason = `${describeReadAfter(columns, row, read)}, although #${id[source]} came before #${id[newer]} in their process`;
+        const reason = `${describeReadAfter(columns, row, read)}, although ${describeClient(columns, source)} made the write #${id[source]} before #${id[newer]}`;
         return { rows: [source, newer, read, row], reason };
       }
 
@@ -95,7 +96,7 @@ class WriterTracker {
   ): SessionViolation {
     const { columns } = this.index;
     const { id } = columns;
-    const reason = `${describeReadAfter(columns, row, read)}, before which the same process wrote #${id[overwrite]}`;
+    const reason = `${describeReadAfter(columns, row, read)}, although ${describeClient(columns, overwrite)} had ${describePastWrite(columns, overwrite)} in #${id[overwrite]} before writing that`;
     return { rows: [...sources, overwrite, seen, read, row], reason };
   }
 }

@@ -1,4 +1,5 @@
-import { CAS, formatColumnValue, type HistoryColumns, OK, READ } from '../../history/columns.ts';
+import { CAS, type HistoryColumns, OK, READ } from '../../history/columns.ts';
+import { describeValue } from '../shared/format.ts';
 import {
   computeReadsFrom,
   computeSessionOrder,
@@ -37,7 +38,7 @@ export function codeRead({ effect, value, expected }: HistoryColumns, row: numbe
 }
 
 export function formatReadValue(columns: HistoryColumns, row: number): string {
-  return formatColumnValue(columns, columns.key[row], codeRead(columns, row)) ?? 'no value';
+  return describeValue(columns, columns.key[row], codeRead(columns, row)) ?? 'no value';
 }
 
 /** Such as "#4 read 1 after #3 had read 2". */

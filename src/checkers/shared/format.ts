@@ -1,18 +1,40 @@
 import { joinWithAnd } from '../../core/text.ts';
-import { formatColumnValue, type HistoryColumns } from '../../history/columns.ts';
+import { clientOfProcess } from '../../history/client-sessions.ts';
+import { formatColumnValue, type HistoryColumns, isSimulatedRun } from '../../history/columns.ts';
+import { NO_VALUE } from '../../history/value-dictionary.ts';
 import type { CheckProgress } from '../model.ts';
 
 export const describeProgress = (model: string, { done, of }: CheckProgress): string =>
   of > 0 ? `${model}: ${Math.floor((Math.min(done, of) / of) * 100)} %` : model;
 
+/** A typed value such as `on` could pass for a word of the sentence, so any but a number gets quotes. */
+export const quoteTypedValue = (text: string): string => (/^-?\d+(\.\d+)?$/.test(text) ? text : JSON.stringify(text));
+
+/** Formats a value for a reason. Returns `null` for no value. */
+export function describeValue(columns: HistoryColumns, key: number, code: number): string | null {
+  const text = formatColumnValue(columns, key, code);
+  if (!isSimulatedRun(columns) || columns.dictionary.isCollection(code)) return text;
+  if (text === null) return columns.emptyCounts?.get(columns.keys[key]) ?? null;
+  // Where `NO_VALUE` stands for an initial value, no value is printed as nil.
+  const hasInitialValue = (columns.initial?.[key] ?? NO_VALUE) !== NO_VALUE;
+  return hasInitialValue && code !== NO_VALUE && text === 'nil' ? null : quoteTypedValue(text);
+}
+
+/** The client or process of an operation, such as `ana` or `process 3`. */
+export function describeClient(columns: HistoryColumns, row: number): string {
+  const process = columns.processOfSession?.(columns.process[row]) ?? columns.process[row];
+  const name = columns.dictionary.text(process) ?? 'nil';
+  return columns.session === undefined ? `process ${name}` : clientOfProcess(name);
+}
+
 /** Formats the value that an operation read or wrote. */
 export function formatRowValue(columns: HistoryColumns, row: number): string {
-  return formatColumnValue(columns, columns.key[row], columns.value[row]) ?? 'no value';
+  return describeValue(columns, columns.key[row], columns.value[row]) ?? 'no value';
 }
 
 /** Completes the phrase "#n had ..." with "written 5" or "deleted it". */
 export function describePastWrite(columns: HistoryColumns, row: number): string {
-  return formatColumnValue(columns, columns.key[row], columns.value[row]) === null
+  return describeValue(columns, columns.key[row], columns.value[row]) === null
     ? 'deleted it'
     : `written ${formatRowValue(columns, row)}`;
 }

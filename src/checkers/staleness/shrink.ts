@@ -15,7 +15,8 @@ const ONLY_KEY = 0;
 
 /** The subhistory of the given rows of one key. */
 function singleKeyHistory(columns: HistoryColumns, key: number, rows: readonly number[]): HistoryColumns {
-  return { ...selectRows(columns, rows), key: new Int32Array(rows.length), keys: [columns.keys[key]] };
+  const part = { ...selectRows(columns, rows), key: new Int32Array(rows.length), keys: [columns.keys[key]] };
+  return columns.initial === undefined ? part : { ...part, initial: [columns.initial[key]] };
 }
 
 /** Operations that demonstrate a stale read, with a one-sentence explanation. */

@@ -1,20 +1,13 @@
 import { addToGroup, groupBy } from '../../core/arrays.ts';
 import { lowerBound } from '../../core/order.ts';
-import {
-  FAIL,
-  formatColumnValue,
-  type HistoryColumns,
-  OK,
-  READ,
-  type TransactionColumns,
-  WRITE,
-} from '../../history/columns.ts';
+import { FAIL, type HistoryColumns, OK, READ, type TransactionColumns, WRITE } from '../../history/columns.ts';
 import { decodeConstraints, type Step } from '../../history/constraints.ts';
 import { MicroOperationBuffer } from '../../history/storage/micro-operations.ts';
 import { NO_VALUE, ValueDictionary } from '../../history/value-dictionary.ts';
 import { swapInitialValue } from '../initial-values.ts';
 import type { CheckerOptions, CheckProgress, ConsistencyModel, SearchLimit, TypedHistory, Verdict } from '../model.ts';
 import { undecidedAt } from '../shared/search-limits.ts';
+import { formatRegisterValue } from './explain/format.ts';
 import { checkWithUnknownSums } from './unknown-sums.ts';
 
 // The checkers know only reads and writes, so each constraint becomes a read of a private key. Every write of the real
@@ -100,13 +93,15 @@ function* checkSteps(
 
 /** In order of row and position. */
 function listSteps(columns: HistoryColumns, { from, f, key, value }: TransactionColumns): readonly Step[] {
-  const indexOfKey = new Map(columns.keys.map((name, k) => [name, k]));
+  // The periods of a key have its name, and follow the recorded keys, so the first index of each name is kept.
+  const indexOfKey = new Map(columns.keys.map((name, k) => [name, k] as const).reverse());
   const steps: Step[] = [];
   for (const [row, code] of columns.expected.entries()) {
     for (let m = from[row]; m < from[row + 1]; m++)
       steps.push({ row, position: m - from[row] + 1, f: f[m] === READ ? 'r' : 'w', key: key[m], value: value[m] });
     for (const [position, kind, name, stated] of decodeConstraints(columns.dictionary, code)) {
-      const k = indexOfKey.get(name) as number;
+      const named = indexOfKey.get(name) as number;
+      const k = columns.periodKey?.(row, named) ?? named;
       if (kind === 'add' && columns.status[row] === FAIL) continue;
       steps.push({ row, position, f: kind, key: k, value: swapInitialValue(columns, k, stated) });
     }
@@ -205,10 +200,10 @@ function explain(columns: HistoryColumns, steps: readonly Step[], witness: reado
   const involved = steps.filter(({ row }) => rows.has(row));
   function describe(constraint: Step): string {
     const { row, f, key } = constraint;
-    const value = formatColumnValue(columns, key, constraint.value) ?? 'nil';
+    const value = formatRegisterValue(columns, key, constraint.value);
     if (f === 'is-not') return `#${id[row]} found that ${keys[key]} was not ${value}`;
     const isWrite = involved.some((step) => step.f === 'w' && givesValueOf(constraint, step));
-    return isWrite ? `#${id[row]} wrote ${value} to ${keys[key]}` : `#${id[row]} read ${value} from ${keys[key]}`;
+    return isWrite ? `#${id[row]} wrote ${value} to ${keys[key]}` : `#${id[row]} found that ${keys[key]} was ${value}`;
   }
 
   const facts = involved.filter((step) => !isAccess(step)).map(describe);

@@ -1,6 +1,7 @@
 import type { ConsistencyModel } from '../model.ts';
 import { checkSerializability } from './check.ts';
 import { withConstraints } from './constraints.ts';
+import { withNamedAnomalies } from './explain/named-anomalies.ts';
 
 const source =
   "Kingsbury & Alvaro, Elle, PVLDB 14(3), 2020, sections 4 to 6; the cycles are from Adya, Liskov & O'Neil, " +
@@ -20,7 +21,10 @@ export const strictSerializable: ConsistencyModel = {
   source,
   implies: ['serializable', 'strong-session-serializable'],
   dataTypes: ['list-append', 'rw-register'],
-  check: withConstraints((recorded, options) => checkSerializability(recorded, options, true)),
+  check: withNamedAnomalies(
+    withConstraints((recorded, options) => checkSerializability(recorded, options, true)),
+    true,
+  ),
 };
 
 /** Like `strictSerializable`, but the order need not respect real time. */
@@ -31,5 +35,8 @@ export const serializable: ConsistencyModel = {
   source,
   implies: ['snapshot-isolation'],
   dataTypes: ['list-append', 'rw-register'],
-  check: withConstraints((recorded, options) => checkSerializability(recorded, options, false)),
+  check: withNamedAnomalies(
+    withConstraints((recorded, options) => checkSerializability(recorded, options, false)),
+    true,
+  ),
 };

@@ -1,4 +1,4 @@
-import { parseModel, type RequestedModel } from '../../checkers/model-selection.ts';
+import { lacksHyphens, parseModel, type RequestedModel } from '../../checkers/model-selection.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement } from '../../lang/statement.ts';
@@ -11,6 +11,15 @@ export function parseModelArguments(
   statement: Statement,
   example: string,
 ): readonly RequestedModel[] | undefined | Problem {
+  // `read your writes` is one name that lacks its hyphens.
+  const words = statement.words.map(({ text }) => text);
+  if (lacksHyphens(words))
+    return new Problem(
+      `there is no model "${words.join(' ')}"`,
+      `did you mean ${words.join('-').toLowerCase()}?`,
+      statement.place,
+    );
+
   const reader = new ArgumentReader(statement, example);
   const models: { readonly from: number; readonly requested: RequestedModel }[] = [];
   while (reader.remaining > 0) {

@@ -1,7 +1,7 @@
 import { linearizable } from '../../checkers/linearizable.ts';
 import { isProblem } from '../../core/problem.ts';
 import { escapeForTerminal } from '../../core/text.ts';
-import type { Operation } from '../../history/operation.ts';
+import { type Operation, withCondition } from '../../history/operation.ts';
 import { formatEdnHistory, formatJsonHistory } from '../../history/serialize.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';
 import type { Command, CommandContext } from '../../session/command.ts';
@@ -15,11 +15,11 @@ import { drawTimeline, type OperationInterval } from '../../view/diagram/timelin
 import { rejectExtraArguments } from '../arguments.ts';
 import {
   checkSessionHistory,
+  effectiveModel,
   type SessionVerdict,
   toCheckableHistory,
   toCommandNumbers,
   validateModelApplies,
-  witnessCommandNumbers,
 } from '../check/session-history.ts';
 import { formatOperationLabel, formatOperationResult } from './operation-labels.ts';
 
@@ -75,19 +75,31 @@ export const historyCommand: Command<ExportFormat | undefined> = {
       return { blocks: [{ kind: 'verbatim', lines: lines.map(escapeForTerminal) }] };
     }
 
-    const violator = yield* findLinearizabilityViolator(context.state);
-    const markOf = ({ id }: Operation): string | undefined => (id === violator ? 'violates linearizable' : undefined);
+    const violation = yield* findRealTimeViolation(context.state);
+    const markOf = ({ id }: Operation): string | undefined =>
+      id === violation?.op ? `violates ${violation.model}` : undefined;
     return { blocks: [renderTimeline(context, operations, markOf)] };
   },
 };
 
-/** The command number of the last operation in the linearizability counterexample, which completes the violation. */
-function* findLinearizabilityViolator(state: SessionState): Generator<void, number | undefined> {
+/**
+ * Checks linearizability or, for transactions, strict serializability. `op` completes the violation.
+ */
+function* findRealTimeViolation(state: SessionState): Generator<void, { op: number; model: string } | undefined> {
   const history = toCheckableHistory(state);
-  const requested = { model: linearizable };
-  if (isProblem(history) || validateModelApplies(requested, history) !== undefined) return undefined;
-  const verdict = yield* checkSessionHistory(requested, history);
-  return verdict.valid === false ? witnessCommandNumbers(verdict).at(-1) : undefined;
+  if (isProblem(history)) return undefined;
+  const requested = effectiveModel({ model: linearizable }, history);
+  if (validateModelApplies(requested, history) !== undefined) return undefined;
+  const op = findCompletingOperation(yield* checkSessionHistory(requested, history))?.id;
+  return op === undefined ? undefined : { op, model: requested.model.name };
+}
+
+/** The last operation of a counterexample. For transactions, which overlap, that is the one that committed last. */
+function findCompletingOperation({ operations, witness = [] }: SessionVerdict): Operation | undefined {
+  const shown = witness.flatMap((row) => operations[row] ?? []);
+  if (!shown.some(({ effect }) => effect === 'txn')) return shown.at(-1);
+  const committed = shown.filter(({ status }) => status === 'ok');
+  return committed.sort((a, b) => a.returnRank - b.returnRank).at(-1);
 }
 
 /**
@@ -98,7 +110,8 @@ export function renderCounterexample(context: CommandContext, verdict: SessionVe
   const { operations, requested, witness = [], unplaced = [] } = verdict;
   const shown = witness.flatMap((row) => operations[row] ?? []);
   const marked = toCommandNumbers(unplaced, operations);
-  const isMarked = ({ id }: Operation): boolean => (marked.length > 0 ? marked.includes(id) : id === shown.at(-1)?.id);
+  const last = findCompletingOperation(verdict);
+  const isMarked = ({ id }: Operation): boolean => (marked.length > 0 ? marked.includes(id) : id === last?.id);
   return renderTimeline(context, shown, (op) => (isMarked(op) ? `violates ${requested.model.name}` : undefined));
 }
 
@@ -134,12 +147,12 @@ function toInterval(
   return {
     n: op.id,
     client: showsNode ? `${op.process}@${state.name(op.node)}` : op.process,
-    label: formatOperationLabel(op, true),
+    label: formatOperationLabel(withCondition(op), true),
     callUs: op.callUs,
     returnUs: op.returnUs,
     ...(Number.isFinite(op.returnUs) || waitedUntilUs === undefined ? {} : { waitedUntilUs }),
     status: op.status,
-    result: formatOperationResult(op),
+    result: formatOperationResult({ ...op, value: op.siblingSets ?? op.value }),
     ...(row?.stale === true ? { stale: true } : {}),
     ...(mark === undefined ? {} : { mark }),
   };

@@ -1,6 +1,6 @@
 import type { InitialValue } from '../../checkers/suggest-initial-values.ts';
 import type { HistoryColumns } from '../../history/columns.ts';
-import { CAS, OK, WRITE } from '../../history/columns.ts';
+import { CAS, isSimulatedRun, OK, WRITE } from '../../history/columns.ts';
 import { unquoteText } from '../../history/value-dictionary.ts';
 import { quoteForShell } from '../diagnostics.ts';
 import { ALL_KEYS, type VerdictPart } from './verdict-by-key.ts';
@@ -11,8 +11,10 @@ import { ALL_KEYS, type VerdictPart } from './verdict-by-key.ts';
  */
 export function recordingHint(part: VerdictPart, columns: HistoryColumns): string | undefined {
   const { key, unsourcedRead, initialValues } = part;
-  const readValue =
-    unsourcedRead?.suggestsInitial === true && isUsable(unsourcedRead.value) ? unsourcedRead.value : undefined;
+  const shown = unsourcedRead?.suggestsInitial === true ? unsourcedRead.value : '';
+  // In the reason of a simulated run, the quotes are not part of the value.
+  const value = isSimulatedRun(columns) ? unquoteText(shown) : shown;
+  const readValue = isUsable(value) ? value : undefined;
 
   // For example, the client wrote 1 and read "1".
   const similar = readValue === undefined ? undefined : findSimilarWrittenValue(columns, readValue);

@@ -31,8 +31,9 @@ const KEY = 4;
 const TIME = 5;
 const COMPARED = 6;
 const CONSTRAINTS = 7;
-const FIELDS = ['type', 'process', 'f', 'value', 'key', 'time', 'compared', 'constraints'].map((name) =>
-  Uint8Array.from(`:${name}`, (c) => c.charCodeAt(0)),
+const AGREED_VALUES = 8;
+const FIELDS = ['type', 'process', 'f', 'value', 'key', 'time', 'compared', 'constraints', 'agreed-values'].map(
+  (name) => Uint8Array.from(`:${name}`, (c) => c.charCodeAt(0)),
 );
 /**
  * Maps each field to its slot in a fast-path record template. A recognized field without a slot
@@ -247,6 +248,8 @@ export class EdnHistoryParser {
         return this.events.readCompared();
       case CONSTRAINTS:
         return this.events.readConstraints();
+      case AGREED_VALUES:
+        return this.events.readAgreedValues();
       default:
         return this.edn.skip();
     }

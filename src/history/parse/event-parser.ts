@@ -91,6 +91,7 @@ export class EventParser {
   /** True if the event is a `cas` that found an unexpected value. */
   casMismatch = false;
   constraints = NO_VALUE;
+  private agreedValues = NO_VALUE;
 
   // What earlier events have shown.
 
@@ -146,7 +147,7 @@ export class EventParser {
     this.fields.beginRecord();
     this.atUs = Number.NaN;
     this.casMismatch = false;
-    this.constraints = NO_VALUE;
+    this.constraints = this.agreedValues = NO_VALUE;
     this.line = this.cursor.line;
   }
 
@@ -270,6 +271,30 @@ export class EventParser {
     return PARSED;
   }
 
+  /** Reads the `:agreed-values` that `history --edn` prints. */
+  readAgreedValues(): number {
+    this.agreedValues = this.parser.readCode();
+    return outcomeOf(this.agreedValues);
+  }
+
+  private attachAgreedValues(row: number, from: number): number {
+    const { builder, cursor, agreedValues } = this;
+    if (agreedValues === NO_VALUE) return PARSED;
+    const { dictionary } = builder;
+    const pairs = Array.from(dictionary.elements(agreedValues) ?? [NO_VALUE], (pair) => [
+      ...(dictionary.elements(pair) ?? []),
+    ]);
+    if (pairs.some(({ length }) => length !== 2))
+      return cursor.fail(
+        ':agreed-values is not a list of keys and values',
+        'write it as in [["x" 1]]',
+        from,
+        cursor.at,
+      );
+    for (const [key, value] of pairs) builder.addAgreedValue(key, value, row);
+    return PARSED;
+  }
+
   /** Like `finishEvent`, for a caller that has itself parsed the fields other than the value. */
   finishEventWith(type: string, process: number, f: string, from: number, casMismatch: boolean): number {
     this.type = EVENT_TYPES.indexOf(type);
@@ -313,7 +338,10 @@ export class EventParser {
     const open = this.process === NONE ? NONE : builder.openRowOf(this.process);
     if (builder.drains.has(open) && this.isStepOfDrain()) return this.addStepOfDrain(open, fail);
     const added = this.addEvent(from, open, fail);
-    return added < 0 ? added : this.attachConstraints(open < 0 ? builder.operations - 1 : open, from);
+    if (added < 0) return added;
+    const row = open < 0 ? builder.operations - 1 : open;
+    const attached = this.attachAgreedValues(row, from);
+    return attached < 0 ? attached : this.attachConstraints(row, from);
   }
 
   private addEvent(from: number, open: number, fail: Fail): number {

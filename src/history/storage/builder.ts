@@ -3,6 +3,7 @@ import type { Problem } from '../../core/problem.ts';
 import { takesValueFromCompletion } from '../classify-operations.ts';
 import { assignClientSessions } from '../client-sessions.ts';
 import {
+  type AgreedValue,
   CAS,
   type Contradiction,
   DEQUEUE,
@@ -102,6 +103,9 @@ export class HistoryBuilder {
   readonly drains = new Set<number>();
   /** The node of each row, if the rows name one. */
   readonly nodes: number[] = [];
+  siblingRead: number | undefined;
+  /** By row, for the rows that have any. */
+  private readonly agreed = new Map<number, readonly AgreedValue[]>();
   private contradiction: Contradiction | undefined;
   private namesKeys: boolean | undefined;
   private effects = 0;
@@ -284,6 +288,11 @@ export class HistoryBuilder {
     this.expected[row] = code;
     for (const entry of Array.from(dictionary.elements(code) ?? []))
       this.internKey(dictionary.elements(entry)?.[2] as number);
+  }
+
+  /** Gives a row, by default the latest, the agreed value of a key. Both are dictionary codes. */
+  addAgreedValue(key: number, value: number, row: number = this.count - 1): void {
+    this.agreed.set(row, [...(this.agreed.get(row) ?? []), [this.internKey(key), value]]);
   }
 
   /** Completes the open operation in `row`. An unknown outcome leaves it without a return. */
@@ -524,7 +533,7 @@ export class HistoryBuilder {
 
     if (this.keys.length === 0) this.keys.push('register');
     const ranks = ranking?.ranks ?? this.rank;
-    const { callUs, returnUs, contradiction, ambiguity, refusal } = this;
+    const { callUs, returnUs, contradiction, ambiguity, refusal, agreed, siblingRead } = this;
     const hasTimes = callUs !== undefined && !this.untimed;
     const columns = {
       count: n,
@@ -553,6 +562,8 @@ export class HistoryBuilder {
       ...(contradiction !== undefined && { contradiction }),
       ...(ambiguity !== undefined && { ambiguity }),
       ...(refusal !== undefined && { refusal }),
+      ...(agreed.size > 0 && { agreed: Array.from({ length: n }, (_, i) => agreed.get(order?.[i] ?? i)) }),
+      ...(siblingRead !== undefined && { siblingRead }),
       ...(drains.length > 0 && { drains }),
       ...(this.anonymous && { anonymous: true }),
     };

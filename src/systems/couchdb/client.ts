@@ -114,10 +114,13 @@ function handleResponse(
   if (request.kind !== 'replicate') rememberRevision(session, op, request, result);
 
   switch (result.kind) {
-    case 'written':
+    case 'written': {
+      // For a `resolve`, the server chooses the revision, so the client has set no condition.
+      const success = { status: 'ok', ...(request.kind === 'put' && { replaced: result.replaced }) } as const;
       return result.status === 202
-        ? { status: 'ok', note: `202 Accepted, _rev ${result.rev}`, shortfall: '202 Accepted' }
-        : { status: 'ok', note: `_rev ${result.rev}` };
+        ? { ...success, note: `202 Accepted, _rev ${result.rev}`, shortfall: '202 Accepted' }
+        : { ...success, note: `_rev ${result.rev}` };
+    }
     case 'document': {
       const { value, rev, conflicts } = result;
       const hasConflicts = conflicts.length > 0;

@@ -1,5 +1,5 @@
-import { APPEND, formatColumnValue } from '../../../history/columns.ts';
-import { NO_VALUE } from '../../../history/value-dictionary.ts';
+import { APPEND, type HistoryColumns, isSimulatedRun } from '../../../history/columns.ts';
+import { describeValue, quoteTypedValue } from '../../shared/format.ts';
 import { endedBefore } from '../graph/real-time-edges.ts';
 import { isRead, isUpdate, type TransactionHistory } from '../transaction-history.ts';
 
@@ -23,6 +23,7 @@ export function formatValueCode(history: TransactionHistory, code: number): stri
   const { dictionary } = history.columns;
   const text = dictionary.text(code) ?? 'nil';
   const elements = dictionary.elements(code);
+  if (elements === undefined && isSimulatedRun(history.columns)) return quoteTypedValue(text);
   if (text.length <= MAX_LIST_WIDTH || elements === undefined || elements.length < 4) return text;
   const [first, ...last] = [0, elements.length - 2, elements.length - 1].map(
     (i) => dictionary.text(elements[i]) ?? 'nil',
@@ -32,9 +33,14 @@ export function formatValueCode(history: TransactionHistory, code: number): stri
 
 export function formatMicroOpValue(history: TransactionHistory, m: number): string {
   const code = history.txns.value[m];
-  return code === NO_VALUE
-    ? (formatColumnValue(history.columns, history.txns.key[m], code) ?? 'nil')
-    : formatValueCode(history, code);
+  return history.columns.dictionary.isCollection(code)
+    ? formatValueCode(history, code)
+    : formatRegisterValue(history.columns, history.txns.key[m], code);
+}
+
+/** No value is nil, as in Elle, unless the history is that of a simulated run. */
+export function formatRegisterValue(columns: HistoryColumns, key: number, code: number): string {
+  return describeValue(columns, key, code) ?? (isSimulatedRun(columns) ? 'no value' : 'nil');
 }
 
 /** Formats the id of the transaction that contains micro-operation `m`. */

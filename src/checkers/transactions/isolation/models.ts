@@ -1,5 +1,6 @@
 import type { ConsistencyModel } from '../../model.ts';
 import { withConstraints } from '../constraints.ts';
+import { withNamedAnomalies } from '../explain/named-anomalies.ts';
 import { checkIsolationLevel, type IsolationLevel } from './check-level.ts';
 
 // Each level forbids the anomalies that Elle's consistency_model.clj lists for it.
@@ -7,11 +8,13 @@ import { checkIsolationLevel, type IsolationLevel } from './check-level.ts';
 const ADYA = "Adya, Liskov & O'Neil, Generalized isolation level definitions, ICDE 2000";
 
 function isolationModel(level: IsolationLevel, info: Omit<ConsistencyModel, 'dataTypes' | 'check'>): ConsistencyModel {
+  const check = withConstraints((recorded, options) => checkIsolationLevel(recorded, options, level));
+  const isWeak = level.reads === 'committed' || level.reads === 'uncommitted';
   return {
     ...info,
     source: `${info.source}; as interpreted by Elle`,
     dataTypes: ['list-append', 'rw-register'],
-    check: withConstraints((recorded, options) => checkIsolationLevel(recorded, options, level)),
+    check: isWeak ? check : withNamedAnomalies(check, level.reads === 'serial'),
   };
 }
 

@@ -1,9 +1,8 @@
-import { formatColumnValue } from '../../../history/columns.ts';
 import { NO_VALUE } from '../../../history/value-dictionary.ts';
 import type { CheckProgress } from '../../model.ts';
 import { explainUnsourcedRead } from '../../shared/explanation.ts';
 import type { AnomalyCollector } from '../anomalies.ts';
-import { formatKey, formatMicroOpValue, formatTxnId } from '../explain/format.ts';
+import { formatKey, formatMicroOpValue, formatRegisterValue, formatTxnId } from '../explain/format.ts';
 import { isRead, isUpdate, type TransactionHistory, transactionOf } from '../transaction-history.ts';
 import type { WriterIndex } from '../writer-index.ts';
 
@@ -86,7 +85,7 @@ function reportInternalAnomaly(
 ): void {
   anomalies.add('internal', () => {
     const read = `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)}`;
-    const previous = formatColumnValue(history.columns, history.txns.key[m], previousValue) ?? 'nil';
+    const previous = formatRegisterValue(history.columns, history.txns.key[m], previousValue);
     return { rows: [history.rowOf[m]], reason: `${read}, although it had previously read or written ${previous}` };
   });
 }

@@ -36,6 +36,11 @@ const OPERATIONS = [
   // `W(1)`, without a key.
   String.raw`${VERB}\( *(?<value>${NUMBER}) *\)(?![\d=])`,
 ].map(sticky);
+/** The refusal of a schedule such as `R1(x) W2(x)`, and its remedy. */
+export const NO_TRANSACTIONS = [
+  'a sheet has no transactions, only single reads and writes with their values, such as W(x)1',
+  'to try a schedule, type it: use rdbms; t1: begin; t1: read x; t1: set x 1; t1: commit; check serializable',
+] as const;
 /** Why text is no operation. The first pattern that matches applies. */
 const MISTAKES: readonly (readonly [pattern: RegExp, what: string, remedy: string])[] = [
   [sticky(String.raw`${VERB}\([^()]*(?:\(|$)`), 'this bracket is not closed', 'write W(x)1 or W(x,1)'],
@@ -43,6 +48,11 @@ const MISTAKES: readonly (readonly [pattern: RegExp, what: string, remedy: strin
     sticky(String.raw`${VERB}\( *[\d)"]`),
     'this operation needs a key that starts with a letter',
     'write W(x)1, or W(1) and R(1) for one register',
+  ],
+  // `R1(x)`, `C1` or `commit`.
+  [
+    sticky(String.raw`[rw]_?\d+[([][^(),=]*[)\]](?=[\s;,]|$)|(?:[ca]_?\d+|begin|commit|abort)(?=[\s;,]|$)`),
+    ...NO_TRANSACTIONS,
   ],
   [
     sticky(String.raw`${VERB}\([^(),=]*\)(?=[\s;,|]|--|$)`),

@@ -214,7 +214,11 @@ function resourceOf({ resource }: KubectlTask): ResourceType {
   return found;
 }
 
-const succeed = ({ note }: KubectlTask): Outcome => ({ status: 'ok', note });
+function succeed({ note, request, item }: KubectlTask): Outcome {
+  // A `replace` is conditional on the version of `item`, unless the user has named another.
+  const isConditional = request.verb === 'replace' && item !== undefined && (request.rv ?? item.rv) === item.rv;
+  return { status: 'ok', note, ...(isConditional && { replaced: formatWorkloadSpec(item.object as Workload) }) };
+}
 
 function retryFromRead(effects: KubectlEffects, task: KubectlTask): undefined {
   effects.because?.(kubectlRules.conflictRetried, {});

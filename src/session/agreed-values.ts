@@ -1,0 +1,44 @@
+import type { OpId } from '../core/ids.ts';
+import { isOverwrite } from '../history/missing-updates.ts';
+import { isStatableValue } from '../history/operation.ts';
+import type { CopyState } from '../sim/copy-state.ts';
+import type { FollowedWrite, SessionState } from './state.ts';
+import { copyOn, replicasOf, statusOf } from './write-fate.ts';
+
+// Records when the latest write to a register has reached every replica. Its value is then the key's agreed value, until
+// another write ends. Operations carry it into the history, where checkers/agreed-values.ts explains its use.
+//
+// Replicas are compared by the write that they have, and not by its value. After `set x 1; set x 2; set x 1`, a replica
+// that lags by two writes also shows 1.
+
+/** Notes the agreements that were reached before command `n`. */
+export function noteAgreedValues(state: SessionState, n: OpId): void {
+  const decidedKeys = new Set<string>();
+  for (const write of state.followedWrites.toReversed()) {
+    const { operation } = write;
+    const { key, value } = operation;
+    if (decidedKeys.has(key) || state.agreedValues.has(key)) continue;
+
+    // If a write has failed, or has lost a conflict everywhere, an earlier one still gives the key its value.
+    const status = statusOf(state, write.op);
+    const copy = status === 'ok' ? findCommonCopy(state, write) : undefined;
+    if (status === 'fail' || copy === 'superseded') continue;
+
+    decidedKeys.add(key);
+    if (copy === 'visible' && isOverwrite(operation) && isStatableValue(value))
+      state.agreedValues.set(key, { value, since: n });
+  }
+}
+
+/** What each replica has of the write, if they all have the same. */
+function findCommonCopy(state: SessionState, write: FollowedWrite): CopyState | undefined {
+  const [first, ...others] = replicasOf(state, write.operation.key);
+  const copy = first === undefined ? undefined : copyOn(state, write, first);
+  return copy !== undefined && others.every((node) => copyOn(state, write, node) === copy) ? copy : undefined;
+}
+
+/** The key's agreed value, if it has had it since command `n` began. For a statement, that is its transaction's `begin`. */
+export function agreedValueSince(state: SessionState, key: string | undefined, n: OpId): string | null | undefined {
+  const agreed = key === undefined ? undefined : state.agreedValues.get(key);
+  return agreed !== undefined && agreed.since <= n ? agreed.value : undefined;
+}
