@@ -2,7 +2,7 @@ import { joinWithAnd } from '../core/text.ts';
 import { FAIL, type HistoryColumns } from '../history/columns.ts';
 import { isEasilyLinearizable } from './linearizable-fallback.ts';
 import type { CheckerOptions, CheckProgress, ConsistencyModel, TypedHistory, Verdict } from './model.ts';
-import { type Period, type SplitHistory, splitIntoPeriods } from './periods.ts';
+import { type KeyUse, type Period, type SplitHistory, splitIntoPeriods } from './periods.ts';
 import { describeValue } from './shared/format.ts';
 import { sortedUniqueRows } from './shared/rows.ts';
 
@@ -58,8 +58,8 @@ function* splitUnlessLinearizable(
 /** True if the order has each key's periods one after another, and each starts with its initial value. */
 function keepsPeriods({ periods }: SplitHistory, order: readonly number[]): boolean {
   const positions = new Map(order.map((row, position) => [row, position]));
-  const positionOf = ({ row }: { row: number }): number => positions.get(row) ?? -1;
-  const inOrder = ({ uses }: Period): Period['uses'] =>
+  const positionOf = ({ row }: KeyUse): number => positions.get(row) ?? -1;
+  const inOrder = ({ uses }: Period): readonly KeyUse[] =>
     uses.filter((use) => positionOf(use) >= 0).sort((a, b) => positionOf(a) - positionOf(b));
 
   return periods.every((ofKey) =>
@@ -82,7 +82,10 @@ function citeAgreedValues(columns: HistoryColumns, { periods }: SplitHistory, ve
   const sources: number[] = [];
   for (const [k, ofKey] of periods.entries()) {
     for (const [i, { initial, uses }] of ofKey.entries()) {
-      if (i === 0 || !uses.some(({ row, reads }) => cited.has(row) && reads.includes(initial))) continue;
+      // A failed comparison has neither a read nor a write.
+      const mayHaveSeen = ({ reads, writes }: KeyUse): boolean =>
+        reads.includes(initial) || reads.length + writes.length === 0;
+      if (i === 0 || !uses.some((use) => cited.has(use.row) && mayHaveSeen(use))) continue;
       const value = describeValue(columns, k, initial);
       facts.push(`${columns.keys[k]} was ${value ?? 'deleted'}`);
       const source = ofKey[i - 1].uses.findLast(

@@ -102,7 +102,7 @@ it.each([
 
 it.each([
   [UNTRACKED_CAS, ['x', 'y'], '#4 found that x was not nil'],
-  [RECREATED_ROW, ['x'], '#1 wrote 0 to x; #2 read 0 from x; #3 wrote nil to x'],
+  [RECREATED_ROW, ['x'], '#1 wrote 0 to x; #2 found 0 in x; #3 wrote nil to x'],
 ])('explains a violation by its constraints, and counts only real keys: %s', (script, keys, facts) => {
   const report = check(run(script).edn);
   expect(report.keys).toEqual(keys);

@@ -201,9 +201,10 @@ function explain(columns: HistoryColumns, steps: readonly Step[], witness: reado
   function describe(constraint: Step): string {
     const { row, f, key } = constraint;
     const value = formatRegisterValue(columns, key, constraint.value);
-    if (f === 'is-not') return `#${id[row]} found that ${keys[key]} was not ${value}`;
+    if (f === 'is-not')
+      return `#${id[row]} found that ${keys[key]} ${value === 'no value' ? 'had a value' : `was not ${value}`}`;
     const isWrite = involved.some((step) => step.f === 'w' && givesValueOf(constraint, step));
-    return isWrite ? `#${id[row]} wrote ${value} to ${keys[key]}` : `#${id[row]} found that ${keys[key]} was ${value}`;
+    return isWrite ? `#${id[row]} wrote ${value} to ${keys[key]}` : `#${id[row]} found ${value} in ${keys[key]}`;
   }
 
   const facts = involved.filter((step) => !isAccess(step)).map(describe);
