@@ -121,7 +121,7 @@ describe('the explanation of a violation', () => {
     expect(summarize(monotonicWrites, 'p w x 1', 'p w x 2', 'p w y 3', 'q r y 3', 'q r x 1')).toEqual([
       false,
       [1, 2, 3, 4, 5],
-      '#5 read 1 after #4 had read 3, although p had written 2 in #2 before writing that',
+      '#5 read 1 and so missed #2, although #4 had seen #3, a later write by p',
     ]);
     expect(summarize(writesFollowReads, 'q w x 1', 'p r x 1', 'p w y 2', 's w z 9', 'r r y 2', 'r r x nil')).toEqual([
       false,

@@ -1,9 +1,9 @@
 import { OK } from '../../history/columns.ts';
-import { describeClient, describePastWrite } from '../shared/format.ts';
+import { describeClient } from '../shared/format.ts';
 import { PairInterner } from '../shared/pair-interner.ts';
 import { INITIAL_STATE } from '../shared/reads-from.ts';
 import { assignOldestSources, createSessionModel, type SessionGuarantee, type SessionViolation } from './guarantee.ts';
-import { describeReadAfter, isSuccessfulRead, type SessionIndex } from './session-index.ts';
+import { describeReadAfter, formatReadValue, isSuccessfulRead, type SessionIndex } from './session-index.ts';
 
 const NONE = -1;
 
@@ -96,7 +96,7 @@ class WriterTracker {
   ): SessionViolation {
     const { columns } = this.index;
     const { id } = columns;
-    const reason = `${describeReadAfter(columns, row, read)}, although ${describeClient(columns, overwrite)} had ${describePastWrite(columns, overwrite)} in #${id[overwrite]} before writing that`;
+    const reason = `#${id[row]} read ${formatReadValue(columns, row)} and so missed #${id[overwrite]}, although #${id[read]} had seen #${id[seen]}, a later write by ${describeClient(columns, seen)}`;
     return { rows: [...sources, overwrite, seen, read, row], reason };
   }
 }
