@@ -272,6 +272,8 @@ describe('the mark of a note that readers would see', () => {
     ['talk.md', 'Run `read x <!-- note: SECRET `x` -->', ['1:13', '1:35']],
     ['talk.md', 'Run `read x <!-- note: SECRET --> and `read y`.', ['1:13']],
     ['talk.md', 'Text \\<!-- note: SECRET --> and more.', ['1:25']],
+    ['talk.md', '<!-- a\n\nb --> c\nSECRET --> and more.', ['4:8']],
+    ['talk.md', '<!--\n    Draw a --> b.\n\n    SECRET -->', ['4:12']],
     ['talk.md', 'Text <!-- SECRET', ['1:6']],
     ['talk.md', '<!-- note:\n    Draw a --> b.\n\n    SECRET -->', ['4:12']],
     ['talk.md', '<!-- note: a --> SECRET!-->', ['1:25']],
@@ -297,6 +299,9 @@ describe('the mark of a note that readers would see', () => {
     ['talk.md', 'Then a --> b. <!-- note: c -->\nAnd b --> c <!-- note: d --> too.\n\n<!-- e -->\nAnd c --> d.'],
     ['talk.md', 'A **quorum** <!-- word --> sends a --> b, and `<!-- note:` starts a note, b --> c.'],
     ['talk.md', '<!-- note: a -->\n\n    b -->\n\n<!-- note: a --> Text.\n\n- ~~~\n  b -->\n  ~~~'],
+    ['talk.md', 'A write <!-- check --> is sent.\n\nclient --> leader\n\n## Next\n\nThen `a --> b`.'],
+    ['talk.md', '- A write <!-- check --> is sent.\n- client --> leader'],
+    ['talk.cap', '# A write <!-- check --> is sent.\n#\n# client --> leader\nread x'],
     ['talk.md', 'A claim <!-- S7 --> holds.\n\nThen `a --> b`, and b --> c.'],
     ['talk.md', 'A <!-- note: a --> text.\n\nA comment is `<!-- b -->`.'],
     ['talk.md', 'A <!-- note: a --> text.\n\n~~~cap\nset x 1  # a --> b\n~~~'],
@@ -330,18 +335,33 @@ describe('the mark of a note that readers would see', () => {
 it.each([
   'layout: center\n# class: SECRET\ntransition: fade',
   '# class: SECRET\nlayout: center',
-  'name: SECRET: not YAML\nglow: SECRET',
+  'name: SECRET: not YAML\nclass: SECRET',
   'url: SECRET\nlayout: iframe',
   'glow: SECRET\ndragPos:\n  square: SECRET',
   'layout: true\n---\nclass: SECRET',
   'layout: center\n\n# class: SECRET',
   'layout: SECRET\n\nclass:\n- SECRET\n- wide',
+  'notes: SECRET',
+  'speaker: SECRET\nnotes: |\n  SECRET\n\n  SECRET',
+  'color: amber\nlayout: top-title # SECRET',
+  'Color: SECRET\nlayout: top-title',
+  'layout: center\n# SECRET\nclass: x',
+  '# SECRET\nurl: x\nlayout: center',
+  'layout: center\n# SECRET',
+  'layout: center\n# SECRET\n',
+  'transition: fade\n# SECRET',
+  'transition: fade\n# SECRET\n',
+  'class: center\n# transition: SECRET',
+  'level: 2\n# SECRET\ntitle: SECRET',
 ])("hides a slide's settings whole: %j", (settings) => {
   for (const before of ['Text.\n', '<div>Text.</div>', '- Text.\n']) {
     const text = `${before}\n---\n${settings}\n---\n\nMore.`;
     expect(contentOf(text)).toBe(contentOf(`${before}\n\n---\n\nMore.`));
     expect(contentOf(strip(text))).toBe(contentOf(text));
     expect(strip(text)).not.toContain('SECRET');
+    const { refusals, warnings } = checkForExport(parse(text), text, strip(text), true);
+    expect(refusals).toEqual([]);
+    expect(warnings.map(({ what }) => what)).toEqual([expect.stringMatching(/^lines left out as slide settings: \d/)]);
   }
 });
 
@@ -353,7 +373,9 @@ it.each([
   'read: Shown\n\nMore text.\n',
   'class: center, middle\n\n# Shown\n',
   'class: center, middle\n\n# Shown\n## Below',
-  'class: center, middle\n# Shown',
+  'layout: false\n# Shown\n',
+  'level: Shown\nquorum: a majority\n',
+  '# Shown\n~~~yaml\nlayout: center\n~~~\n',
   'class: center\n\n# Shown\n## etcd: a store',
   'pros:\n- Shown\n\ncons:\n- stale\n',
   'leader: Shown\n\nfollower: copies\n',
@@ -373,8 +395,7 @@ const deckWith = (block: string): string => `Text.\n\n---\n${block}\n---\n\nMore
 
 it.each([
   '# Three terms\nconsistency: Shown\navailability: every request gets an answer',
-  'system: Shown\nclass: CP',
-  'system: Shown\nlayout: three sites',
+  'system: Shown\nquorum: a majority',
   'class: pic\nShown text',
 ])('shows %j as text, with a warning that a blank line ends', (block) => {
   expect(contentOf(deckWith(block))).toContain('Shown');
@@ -385,36 +406,77 @@ it.each([
   expect(linesFlagged(deckWith(`${block}\n`))).toEqual(NOTHING_FLAGGED);
 });
 
-it('hides settings that start with an unknown key once layout: comes first', () => {
-  expect(strip(deckWith('layout: default\nglow: SECRET'))).not.toContain('SECRET');
+it('takes a key for a setting if the deck uses it beside layout:, and lists all that it leaves out', () => {
+  const text = `${deckWith('glow: SECRET')}\n\n${deckWith('glow: SECRET\nclass: x')}\n\n${deckWith('layout: end\nglow: top')}`;
+  expect(strip(text)).not.toContain('SECRET');
+  const { refusals, warnings } = checkForExport(parse(text), text, strip(text), true);
+  expect(refusals).toEqual([]);
+  expect(warnings.map(({ what }) => what)).toEqual(['lines left out as slide settings: 4, 12-13, 21-22']);
 });
 
 it.each([
-  'layout: center\n# Either\ntransition: fade',
-  '# Either\nlayout: center',
-  '# Either\nurl: x\nlayout: center',
+  'level: Either\nquorum: a majority',
+  'system: Either\nclass: CP',
   'class: center\n\nleader: Either',
+  'class: center\n# Either',
   'class: center\n # Either',
+  '## Either\nlayout: center',
+  'layout: center\nEither',
 ])('shows %j, but refuses to export it until it is clearly text or settings', (block) => {
   expect(contentOf(deckWith(block))).toContain('Either');
   expect(linesFlagged(deckWith(block))).toEqual({ refusals: [4], warnings: [] });
 
-  const hidden = deckWith(block.replace(/^ ?#.*\n|\n ?#.*$|\n(?=\n)/m, ''));
+  const shown = deckWith(`\n${block}\n`);
+  expect(contentOf(shown)).toContain('Either');
+  expect(linesFlagged(shown)).toEqual(NOTHING_FLAGGED);
+
+  const hidden = deckWith([...block.split('\n').filter((line) => line.includes(': ')), 'layout: default'].join('\n'));
   expect(contentOf(hidden)).not.toMatch(/Either|center/);
-  expect([hidden, deckWith(`${block}\n`)].map(linesFlagged)).toEqual([NOTHING_FLAGGED, NOTHING_FLAGGED]);
+  expect(linesFlagged(hidden).refusals).toEqual([]);
 });
 
 it.each([
-  ['# Title', [2]],
-  ['\n# Title\n## etcd: a store\n\nSpeaker: Ana\n', [3]],
-  ['# Three terms\nconsistency: every read sees the last write', [2]],
-  ['# A comment\nlayout: default', []],
-  ['# A comment\nslug: talk', []],
-  ['# title: Old', []],
-  ['author: Ana\n# A comment', []],
-  ['', []],
-])('refuses the front matter %j if it may be a title slide', (front, refusals) => {
-  expect(linesFlagged(`---\n${front}\n---\n\nText.`)).toEqual({ refusals, warnings: [] });
+  ['Text.\n\n---\nhide: true\n---\n\nSECRET', 4],
+  ['Text.\n\n---\nlayout: center\ndisabled: true # too long\n---\n\nSECRET', 5],
+  ['Text.\n\n---\nexport: false\n---\n\nSECRET', 4],
+  ['---\ntitle: Talk\nhide: true\n---\n\nSECRET', 3],
+  ['Text.\n\n---\nexclude: true\n\nSECRET\n\n---\n\nMore.', 4],
+  ['Text.\n\n---\n\nclass: middle\nexclude: True\n\nSECRET', 6],
+  ['<div>Text.</div>\n---\nexclude: true\n\nSECRET', 3],
+  ['exclude: true\n\nSECRET', 1],
+  ['Text.\n\n---\n<!-- exclude: true -->\n\nSECRET', 4],
+])('refuses the hidden slide of %j, until it is commented out', (text, line) => {
+  expect(linesFlagged(text).refusals).toEqual([line]);
+  const remedied = `${text.replace('SECRET', '<!--\nSECRET\n-->')}\n\nEnd.`
+    .split('\n')
+    .toSpliced(line - 1, 1)
+    .join('\n');
+  expect(linesFlagged(remedied).refusals).toEqual([]);
+  expect(strip(remedied)).not.toContain('SECRET');
+});
+
+it.each([
+  deckWith('hide: false'),
+  '---\nhide: true\n---\n\n<!-- SECRET -->\n\n---\n\nText.',
+  'Text.\n\n<!--\n---\nhide: true\n---\n\nSECRET\n-->',
+  'Text.\n\n~~~yaml\n---\nhide: true\n---\n~~~',
+  'Write `hide: true` to hide a slide.',
+])('finds no hidden slide in %j', (text) => {
+  expect(linesFlagged(text).refusals).toEqual([]);
+});
+
+it.each([
+  ['# Title', [2], [2]],
+  ['\n# Title\n## etcd: a store\n\nSpeaker: Ana\n', [3], [3]],
+  ['# Three terms\nconsistency: every read sees the last write', [], [2]],
+  ['# deck settings\nmarp: true', [], [2]],
+  ['# title: Old', [], [2]],
+  ['# A comment\nlayout: default', [], []],
+  ['# A comment\nslug: talk', [], []],
+  ['author: Ana\n# A comment', [], []],
+  ['', [], []],
+])('refuses or lists the front matter %j if it may be a title slide', (front, refusals, warnings) => {
+  expect(linesFlagged(`---\n${front}\n---\n\nText.`)).toEqual({ refusals, warnings });
 });
 
 it('finds a note after a code span that began on the line before', () => {

@@ -333,7 +333,7 @@ const question = fc
   .tuple(fc.constantFrom('', '.', '?', '!'), fc.constantFrom(' ', ' # ', ' #', '  #'))
   .map(([end, gap]) => exercise('explain', `model: WORD${end}${gap}WORD`).replace(SLOT, '').replace('-N', ''));
 
-it('exports every word of public text, or else refuses the export', () => {
+it('exports every word of public text, or else lists its line as left out, or refuses the export', () => {
   const anyLesson = fc.oneof({ arbitrary: deck, weight: 6 }, question);
   fc.assert(
     fc.property(anyLesson, fc.constantFrom('.html', '.md'), (template, format) => {
@@ -343,7 +343,10 @@ it('exports every word of public text, or else refuses the export', () => {
       const input = loadExportInput(join(folder, 'talk.md'), format);
       if ('chapters' in input) {
         const { shown } = render(format, input);
-        expect(text.match(/word\d+x/g).filter((word) => !shown.includes(word))).toEqual([]);
+        const listed = input.textWarnings.find(({ what }) => what.startsWith('lines left out'))?.what ?? '';
+        const ranges = [...listed.matchAll(/(\d+)(?:-(\d+))?/g)].map(([, from, to = from]) => [+from, +to]);
+        const unlisted = text.split('\n').filter((_, i) => !ranges.some(([from, to]) => i + 1 >= from && i + 1 <= to));
+        expect((unlisted.join('\n').match(/word\d+x/g) ?? []).filter((word) => !shown.includes(word))).toEqual([]);
       } else {
         for (const { what } of input) expect(what).toContain('`export` refuses the lesson');
       }

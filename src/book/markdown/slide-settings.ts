@@ -1,11 +1,9 @@
 import { isProblem } from '../../core/problem.ts';
 import { parseYaml } from '../parse/yaml.ts';
 
-// In Slidev and remark, a slide's settings are `key: value` lines between two `---` lines. A slide of terms and their
-// meanings has the same form, and its heading looks like a YAML comment. The first key tells the two apart.
-
-/** Lines of `key: value` between two `---` lines. Only `settings` are hidden, and `export` refuses `ambiguous` ones. */
+/** `key: value` lines between two `---` lines: a slide's settings in Slidev or remark, or a slide that defines terms. */
 export interface KeyBlock {
+  /** Only `settings` are hidden, and `export` refuses `ambiguous` ones. */
   readonly kind: 'settings' | 'ambiguous' | 'text';
   readonly line: number;
   /** The line of the closing `---`. */
@@ -13,34 +11,34 @@ export interface KeyBlock {
 }
 
 const SLIDEV =
-  'background|backgroundSize|camera|class|clickAnimation|clicks|clicksStart|disabled|dragPos|export|hide|hideInToc|image|' +
-  'layout|layoutClass|level|nested|preload|routeAlias|src|theme|timesplit|title|transition|zoom';
-const REMARK = 'background-(?:color|image|position|size)|count|exclude|name|template';
-/** A line with a setting that one of the two documents. */
-export const SETTING: RegExp = new RegExp(`^(?:${SLIDEV}|${REMARK}):`);
-const LAYOUTS =
-  'center|cover|default|end|fact|full|(?:iframe|image)(?:-left|-right)?|intro|none|quote|section|statement|two-cols(?:-header)?';
-/** A setting that cannot be a term and its meaning: a name such as `dragPos`, or one of Slidev's own layouts. */
-const UNMISTAKABLE = new RegExp(`^(?=[a-z]+[A-Z])(?:${SLIDEV}):|^layout: *(?:${LAYOUTS})\\s*$`);
-const KEY = /^[a-z][\w-]*:(?:\s|$)/;
-/** A `#` line other than a commented-out `# key: value`. */
-const HEADING = /^ {0,3}#(?! ?[a-z][\w-]*:(?:\s|$))/;
+  'background|backgroundSize|camera|clickAnimation|clicks|clicksStart|disabled|export|hide|hideInToc|image|' +
+  'layoutClass|level|nested|preload|routeAlias|src|theme|timesplit|title|transition|zoom';
+const REMARK = /^(?:background-(?:color|image|position|size)|class|count|exclude|layout|name|template):/;
+const DOCUMENTED = new RegExp(`^(?:${SLIDEV}):|${REMARK.source}`);
+/** Makes settings of any other keys. remark's `layout: true` does not, because text may follow it. */
+const DECISIVE = /^(?:layout(?!: *(?:true|false)\b)|notes?|dragPos):/;
+export const KEY: RegExp = /^[a-z][\w-]*:(?=\s|$)/;
+export const keysOf = (lines: readonly string[]): string[] => lines.flatMap((line) => KEY.exec(line) ?? []);
 
-/** Undefined for the lines of an ordinary slide. */
-export function classifyKeyBlock(lines: readonly string[]): KeyBlock['kind'] | undefined {
+/** Undefined for an ordinary slide. `deckKeys` are those of the deck's other settings, such as its theme's `glow:`. */
+export function classifyKeyBlock(lines: readonly string[], deckKeys?: Set<string>): KeyBlock['kind'] | undefined {
   const first = lines.find((line) => !/^#(?!#)/.test(line)) ?? '';
   const last = lines.at(-1) ?? '';
-  const endsAsSlide = last.trim() === '' || (last.startsWith('#') && HEADING.test(last));
-  if (!KEY.test(first) || endsAsSlide) return undefined;
-
-  const [, ...laterParagraphs] = lines.join('\n').split(/\n\s*\n/);
-  const hasHeading = lines.some((line) => HEADING.test(line));
   // remark's settings need not be valid YAML.
-  const hasOnlyKeys = lines.every((line) => KEY.test(line)) || !isProblem(parseYaml(lines.join('\n'), 1));
-  if (!hasOnlyKeys) return hasHeading || laterParagraphs.length > 0 ? undefined : 'text';
+  const hasOnlyKeys = (): boolean =>
+    lines.every((line) => KEY.test(line)) || !isProblem(parseYaml(lines.join('\n'), 1));
+  if (lines[0]?.trim() && lines.some((line) => DECISIVE.test(line))) {
+    if (hasOnlyKeys()) return /^(?:#|\s*$)/.test(first) ? 'ambiguous' : 'settings';
+    if (KEY.test(first)) return 'ambiguous';
+  }
+  if (!KEY.test(first)) return undefined;
+  if (!hasOnlyKeys()) return lines.some((line) => /^ *(?:#|$)/.test(line)) ? undefined : 'text';
 
-  if (!SETTING.test(first) && !lines.some((line) => UNMISTAKABLE.test(line))) return 'text';
-  // In remark, a slide's text follows its settings, and starts with a heading or after a blank line.
-  const mayHaveText = hasHeading || laterParagraphs.some((text) => !SETTING.test(text) && !text.startsWith('#'));
-  return mayHaveText ? 'ambiguous' : 'settings';
+  const keys = keysOf(lines);
+  // A last `#` line is a title in remark, and a comment in Slidev.
+  if (/^ *(?:$|#(?! ?[a-z][\w-]*:))/.test(last) && keys.every((key) => REMARK.test(key)))
+    return lines.some((line) => line.trim() === '') ? undefined : 'ambiguous';
+  const { length } = keys.filter((key) => DOCUMENTED.test(key) || deckKeys?.has(key));
+  if (length === keys.length) return 'settings';
+  return last.trim() === '' ? undefined : length > 0 ? 'ambiguous' : 'text';
 }

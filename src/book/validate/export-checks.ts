@@ -1,6 +1,6 @@
 import { Problem } from '../../core/problem.ts';
 import type { MarkdownDocument } from '../markdown/document.ts';
-import { type KeyBlock, SETTING } from '../markdown/slide-settings.ts';
+import { KEY, type KeyBlock } from '../markdown/slide-settings.ts';
 import { FRONT_MATTER_KEYS } from '../parse/chapter.ts';
 import { isMarkdownLesson } from '../parse/lesson.ts';
 import { documentOf, findNamingComments } from '../parse/private-text.ts';
@@ -22,39 +22,66 @@ export function checkForExport(chapter: Chapter, text: string, stripped: string,
   if (!isMarkdownLesson(text, chapter.file)) return { refusals: inComments, warnings: [] };
 
   const document = documentOf(text);
-  const report = (kind: KeyBlock['kind'], what: string, remedy: string): readonly Problem[] =>
-    document.keyBlocks
-      .filter((block) => block.kind === kind)
-      .map(({ line }) => new Problem(what, remedy, { file: chapter.file, line, from: 0, to: 1 }));
-  const toShow = 'put a blank line before the closing ---';
+  const report = (blocks: readonly { line: number }[], what: string, remedy?: string): readonly Problem[] =>
+    blocks.map(({ line }) => new Problem(what, remedy, { file: chapter.file, line, from: 0, to: 1 }));
+  const blocksOf = (kind: KeyBlock['kind']): KeyBlock[] => document.keyBlocks.filter((block) => block.kind === kind);
+  const titleSlide = findTitleSlide(document);
+  const leftOut = [...titleSlide, ...blocksOf('settings')];
+  const ranges = leftOut.map(({ line, lastLine }) => (lastLine > line + 1 ? `${line}-${lastLine - 1}` : line));
+  const remedies =
+    'to hide them, write only key: value lines, one of them layout: default; ' +
+    'to show them, put a blank line above and below them';
   return {
     refusals: [
       ...inComments,
       ...(isPage ? findNamingComments(chapter, document) : []),
       ...findCutText(chapter, document),
-      ...findTitleSlide(chapter, document),
       ...report(
-        'ambiguous',
+        document.frontMatter.some((line) => KEY.test(line.replace(/^# ?/, ''))) ? [] : titleSlide,
+        'this line may be a heading, but is hidden as a comment of the front matter, so `export` refuses the lesson',
+        'to show it, remove the --- on line 1; to hide it, add a line layout: default below it',
+      ),
+      ...report(
+        findHiddenSlides(document),
+        'this setting hides a slide that readers would see, so `export` refuses the lesson',
+        "to show the slide, remove this line; to hide it, also put the slide's text between <!-- and -->",
+      ),
+      ...report(
+        blocksOf('ambiguous'),
         "these lines may be a slide's settings or its text, so `export` refuses the lesson",
-        `to hide them, remove their # lines and blank lines; to show them, ${toShow}`,
+        remedies,
       ),
     ],
-    warnings: report(
-      'text',
-      "these lines look like a slide's settings, but readers see them",
-      `to hide them, write only key: value lines, the first of them layout: default; if they are text, ${toShow}`,
-    ),
+    warnings: [
+      ...report(blocksOf('text'), "these lines look like a slide's settings, but readers see them", remedies),
+      ...report(leftOut.slice(0, 1), `lines left out as slide settings: ${ranges.join(', ')}`),
+    ],
   };
 }
 
 /** A deck that opens with `---` and `# Title` has a first slide that is valid front matter, but has no known key. */
-function findTitleSlide({ file }: Chapter, { frontMatter }: MarkdownDocument): readonly Problem[] {
+function findTitleSlide({ frontMatter }: MarkdownDocument): readonly Omit<KeyBlock, 'kind'>[] {
   const first = frontMatter.findIndex((line) => line.trim() !== '');
-  const isKnown = (line: string): boolean => SETTING.test(line) || FRONT_MATTER_KEYS.includes(line.split(':')[0] ?? '');
-  if (!/^ *#+\s+\S/.test(frontMatter[first] ?? '') || frontMatter.some((line) => isKnown(line.replace(/^# ?/, ''))))
-    return [];
-  const what =
-    'this line may be a heading, but is hidden as a comment of the front matter, so `export` refuses the lesson';
-  const remedy = 'to show it, remove the --- on line 1; to hide it, add a line layout: default below it';
-  return [new Problem(what, remedy, { file, line: first + 2, from: 0, to: 1 })];
+  const hasKnownKey = frontMatter.some((line) => FRONT_MATTER_KEYS.includes(line.split(':')[0] ?? ''));
+  if (hasKnownKey || !/^ *#+\s+\S/.test(frontMatter[first] ?? '')) return [];
+  return [{ line: first + 2, lastLine: frontMatter.length + 2 }];
+}
+
+const HIDES_SLIDE = /^(?:(?:hide|disabled|exclude) *: *["']?(?:true|yes)|export: *false)["']? *(?:#.*)?$/gim;
+const EMPTY_SLIDE = /^\s*(?:<!--(?:(?!-->).)*-->\s*)*(?:--- *\n|$)/s;
+
+/** remark also takes its settings from the top of a slide's text, and from a comment. */
+function findHiddenSlides(document: MarkdownDocument): readonly { line: number }[] {
+  const { lines, frontMatter, keyBlocks, segments, comments } = document;
+  const blocks = keyBlocks.filter(({ kind }) => kind === 'settings');
+  const settings = [{ line: 2, lastLine: frontMatter.length + 2 }, ...blocks]
+    .map((at) => ({ ...at, text: lines.slice(at.line - 1, at.lastLine - 1).join('\n') }))
+    .filter(({ text, lastLine }) => text.match(HIDES_SLIDE) && !EMPTY_SLIDE.test(lines.slice(lastLine).join('\n')));
+  const prose = segments.flatMap((at) =>
+    at.kind === 'fence' ? [] : at.tokens.flatMap(({ type, raw }) => (type === 'code' ? [] : { ...at, text: raw })),
+  );
+  return [...settings, ...prose, ...comments.filter(({ text }) => /^exclude:.*$/.test(text))].flatMap(
+    ({ text, line, lastLine }) =>
+      (text.match(HIDES_SLIDE) ?? []).map((setting) => ({ line, ...document.locate(setting, line, lastLine) })),
+  );
 }

@@ -31,6 +31,8 @@ const OPENING =
  * note.
  */
 const NOTE = new RegExp(String.raw`${OPENING}.*?(?:--\\?>|$)(?:[ \t]*(?=\S).*?(?=${OPENING}|$))?`, 'gis');
+/** A comment that is no `note:`, and text that goes on to another paragraph, list item, heading or row of a table. */
+const PAST_COMMENT = /^<!--(?![\s>#]*notes?:)(?:(?!-->).)*-->.*?\n[ \t>#]*(?:\n|[-+*|] |\d+[.)] |(?<=##) )/is;
 const FENCE = /^[ \t>#*+\d.)-]*(`{3,}|~{3,}(?!~))[^`\n]*$.*?^[ \t>#]*\1/gms;
 
 /** Matches a line end or any mark, including remark's `???`. `margin` precedes the Markdown of each line. */
@@ -96,8 +98,8 @@ export function findVisibleNotes({ file }: Chapter, text: string, stripped: stri
 
     const noteStart = noteStarts[offset] ?? -1;
     const mayEndNote = mark.endsWith('->') && noteStart >= 0 && fenceStarts[noteStart] === fenceStarts[offset];
-    const isArrowInSentence = !mayEndNote && /^-+>[ \t]*\S/.test(source.slice(offset));
-    if (isArrowInSentence) return mark;
+    const isArrowInSentence = /^-+>[ \t]*\S/.test(source.slice(offset));
+    if (isArrowInSentence && (!mayEndNote || PAST_COMMENT.test(source.slice(noteStart, offset)))) return mark;
 
     // After a hidden note, and up to the next `<!--`, the mark counts in code too, which the note's rest may look like.
     const note = mayEndNote ? /^<!--(?!.*<!--).*?-->/s.exec(source.slice(noteStart, offset))?.[0] : undefined;
