@@ -2,7 +2,7 @@ import type { Statement } from '../../lang/statement.ts';
 import type { StageContent } from '../../view/cluster/stage-model.ts';
 import type { ClusterOverview } from '../../view/view-model.ts';
 import { isTimeLapse } from '../playback/animation.ts';
-import { animationOf } from '../playback/record-run.ts';
+import { animationOf, type RunRecording } from '../playback/record-run.ts';
 import type { SearchHit } from '../reference/search.ts';
 import {
   choiceExpectationsOf,
@@ -21,6 +21,7 @@ import {
   type RunState,
   runAwaitingAnswer,
   runStateOf,
+  withRunState,
 } from '../state/reader-state.ts';
 import { isAnswerShown, visibleSnapshot } from '../state/selectors.ts';
 import { type BookState, practiceRoundOf } from './book-state.ts';
@@ -67,7 +68,7 @@ export function disclosureOf(state: BookState): Disclosure {
   const practised = practiceRoundOf(state)?.current;
   return {
     hidesCluster: isClusterHidden(reading),
-    mask: questionMask(reading),
+    mask: questionMask(state),
     hidesRoles: isGeneratedQuestionOpen(reading),
     hidesVerdict: (isUnfinished && !takesCommands(part)) || asksAboutModelNext(reading),
     holdsTime: isUnfinished,
@@ -122,32 +123,56 @@ const isGeneratedQuestionOpen = (reading: ReaderState): boolean =>
  * The values that would reveal the answer: those of the key in question on the same side of the
  * partition as the queried node, or all values in a generated question.
  */
-function questionMask(reading: ReaderState): Mask {
-  const run = runAwaitingAnswer(reading) ?? playingRun(reading);
-  const snapshot = visibleSnapshot(reading);
-  if (isGeneratedQuestionOpen(reading)) return { hidden: new Set(snapshot?.overview.nodes.map(({ name }) => name)) };
+function questionMask({ reading, presentation }: BookState): Mask {
+  const run = runAwaitingAnswer(reading) ?? playingRun(reading) ?? runBeforeQuestion(reading);
+  const visible = visibleSnapshot(reading)?.overview;
+  if (isGeneratedQuestionOpen(reading)) return { hidden: new Set(visible?.nodes.map(({ name }) => name)) };
 
   // A question that shows its whole history first has nothing to hide.
-  if (run?.prediction === undefined || snapshot === undefined || run.showsHistory === true || asksOnlyLatency(run))
-    return NO_MASK;
+  if (run?.prediction === undefined || run.showsHistory === true || asksOnlyLatency(run)) return NO_MASK;
   const runState = runStateOf(reading, run);
   if (isAnswerShown(runState) || isRevealedByTimeLapse(runState)) return NO_MASK;
 
   // `sides` groups the nodes that can reach each other. Until the run is simulated, any of them may be the queried one.
-  const { nodes, sides } = snapshot.overview;
-  if (runState.recording === undefined) return { hidden: new Set(sides.flat()) };
+  const { recording } = runState;
+  if (recording === undefined) return { hidden: new Set(visible?.sides.flat()) };
 
-  const { subject, questionKey } = runState.recording;
-  const queried = [nodeAddressedBy(subject, snapshot.overview), ...choiceExpectationsOf(run).map(({ at }) => at?.text)];
+  // A presentation has one mask for the whole example, so that no step shows what a later one hides.
+  const stops = presentation === undefined ? [] : clustersUnderQuestion(reading, run, recording);
+  const clusters = stops.length === 0 && visible !== undefined ? [visible] : stops;
+  const hidden = clusters.flatMap((cluster) => nodesInQuestion(run, recording.subject, cluster));
+  return clusters.length === 0 ? NO_MASK : { hidden: new Set(hidden), hiddenKey: recording.questionKey };
+}
+
+function nodesInQuestion(run: RunPart, subject: Statement | undefined, cluster: ClusterOverview): readonly string[] {
+  const queried = [nodeAddressedBy(subject, cluster), ...choiceExpectationsOf(run).map(({ at }) => at?.text)];
   // An auxiliary machine is a separate store, so the other nodes say nothing about its value.
   const isSeparate = queried.every(
-    (name) => name === undefined || nodes.some((node) => node.name === name && node.auxiliary === true),
+    (name) => name === undefined || cluster.nodes.some((node) => node.name === name && node.auxiliary === true),
   );
-  const hidden = sides.filter((side) => side.some((name) => queried.includes(name))).flat();
-  return {
-    hidden: new Set(isSeparate ? hidden.filter((name) => queried.includes(name)) : hidden),
-    hiddenKey: questionKey,
-  };
+  const sameSide = cluster.sides.filter((side) => side.some((name) => queried.includes(name))).flat();
+  return isSeparate ? sameSide.filter((name) => queried.includes(name)) : sameSide;
+}
+
+/** The cluster before each line at which a presentation waits with the question on the screen. */
+function clustersUnderQuestion(
+  reading: ReaderState,
+  run: RunPart,
+  recording: RunRecording,
+): readonly ClusterOverview[] {
+  const { steps, firstHiddenStep, answerStep } = recording;
+  const start = recording.start ?? visibleSnapshot(withRunState(reading, run, { state: 'new', shownSteps: 0 }));
+  const questionLine = steps[firstHiddenStep]?.line ?? Infinity;
+  return steps.slice(0, answerStep + 1).flatMap(({ line }, i) => {
+    const isStop = line >= questionLine && line !== steps[i - 1]?.line;
+    return isStop ? ((steps[i - 1]?.after ?? start)?.overview ?? []) : [];
+  });
+}
+
+/** A presentation runs an example line by line, and asks its question only when it reaches it. */
+function runBeforeQuestion(reading: ReaderState): RunPart | undefined {
+  const part = currentInteractivePart(reading);
+  return part?.kind === 'run' && runStateOf(reading, part).state === 'new' ? part : undefined;
 }
 
 /** The node that a command names, as in `read x@c`, or else the one to which its client is connected (its `home`). */
@@ -161,12 +186,11 @@ function nodeAddressedBy(
 }
 
 /** A time-lapse, the animation of a long `wait`, shows the answer as it plays, so values need no longer be hidden. */
-function isRevealedByTimeLapse({ state, recording, shownSteps }: RunState): boolean {
-  return (
-    state === 'playing' &&
-    recording !== undefined &&
-    recording.steps.slice(recording.firstHiddenStep, shownSteps + 1).some((step) => isTimeLapse(animationOf(step)))
-  );
+function isRevealedByTimeLapse({ state, recording, shownSteps, keepsQuestionOpen }: RunState): boolean {
+  if (state !== 'playing' || keepsQuestionOpen === true || recording === undefined) return false;
+  return recording.steps
+    .slice(recording.firstHiddenStep, shownSteps + 1)
+    .some((step) => isTimeLapse(animationOf(step)));
 }
 
 /** True if the scene's next prediction is about a consistency model on the same cluster. */
