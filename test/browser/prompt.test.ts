@@ -50,6 +50,7 @@ it('shows the closest sections for a question, and returns to the sandbox', asyn
   await waitForOutput(page, 'acknowledged');
   await enter('why is write skew bad?');
   await page.getByRole('dialog').getByText('The 3 closest sections.').waitFor();
+  await page.getByRole('dialog').getByText('To explain the last result, type `why` alone.').waitFor();
   expect(await page.locator('.search-results span').count()).toBe(3);
   await page.keyboard.press('Enter');
   await page.locator('.search-target').waitFor();

@@ -61,6 +61,15 @@ describe('a line that is not a command', () => {
     expect(responses, advice).toContain(response);
   });
 
+  it('points to `why` from a question that starts with it, once there is a result', () => {
+    const replyTo = (line: string, session: SessionApi) => interpretOutsideBook(line, run(session, line), session);
+    const session = start('use ap; partition a; set x@a apple; set x@b banana; heal; settle');
+    const note = 'To explain the last result, type `why` alone.';
+    expect(replyTo('Why was apple lost?', session)).toEqual({ kind: 'search', query: 'Why was apple lost?', note });
+    expect(replyTo('why was apple lost?', start('use ap'))).toEqual({ kind: 'search', query: 'why was apple lost?' });
+    expect(replyTo('find why apple', session)).toEqual({ kind: 'search', query: 'why apple' });
+  });
+
   it('finds a definition for every term that is asked about', () => {
     const session = start('use etcd');
     const missed = standardGlossary().entries.filter(

@@ -1,9 +1,9 @@
 import { isProblem, Problem } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { Command, CommandContext, CommandResult, TimelineEntry } from '../../session/command.ts';
 import { rejectExtraArguments } from '../arguments.ts';
-import { namingOf } from '../inspect/trace-context.ts';
 import { parseCommands } from './edit-statement.ts';
 import { explainTimelineEntry } from './explain-entry.ts';
 
@@ -55,8 +55,7 @@ function findEntryToExplain(context: CommandContext, n: number | undefined): Tim
   const found = path.find((entry) => entry.n === n);
   if (found !== undefined) return found;
   const commandText = session.commandTexts.get(n);
-  const label = (entry: TimelineEntry): string =>
-    namingOf(session).hidesNumbers === true ? `${entry.n} (${entry.statement.text})` : String(entry.n);
+  const label = (entry: TimelineEntry): string => `${entry.n} (\`${clipInput(entry.statement.text)}\`)`;
   const remedy =
     path.length === 0
       ? 'run a command first'

@@ -1,4 +1,4 @@
-import { type Interpretation, interpretLine } from '../../commands/prompt/interpret.ts';
+import { type Interpretation, interpretLine, withWhyNote } from '../../commands/prompt/interpret.ts';
 import type { Problem } from '../../core/problem.ts';
 import { type BookVerb, MISSING_QUERY, parseBookCommand } from '../../lang/book-commands.ts';
 import type { SessionApi } from '../../session/types.ts';
@@ -20,7 +20,7 @@ export function interpretOutsideBook(line: string, problem: Problem, session: Se
     return typed.argument === ''
       ? { kind: 'unclear', reason: MISSING_QUERY }
       : { kind: 'search', query: typed.argument };
-  const meaning = interpretLine(line, problem, session);
+  const meaning = withWhyNote(interpretLine(line, problem, session), session);
   const command = parseBookCommand(meaning !== undefined && 'command' in meaning ? meaning.command : line);
   if (command === undefined || session.hasCommand(command.verb)) return meaning;
   const { verb, argument } = command;

@@ -1,4 +1,4 @@
-import { CLOSEST_SECTIONS } from '../../commands/prompt/interpret.ts';
+import { CLOSEST_SECTIONS, type SearchRequest } from '../../commands/prompt/interpret.ts';
 import { isProblem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { searchBook } from '../../reader/reference/search.ts';
@@ -7,8 +7,13 @@ import { loadBookFolder } from '../io/book-folder.ts';
 
 let book: ReturnType<typeof loadBookFolder> | undefined;
 
+export const renderBookSearch = ({ query, note }: SearchRequest): readonly Block[] => [
+  ...(note === undefined ? [] : [textBlock([note])]),
+  ...renderSections(query),
+];
+
 /** The best sections of the built-in book for a query, each with the command that opens it. The first is quoted. */
-export function renderBookSearch(query: string): readonly Block[] {
+function renderSections(query: string): readonly Block[] {
   book ??= loadBookFolder(undefined);
   const hits = isProblem(book) ? [] : searchBook(book.chapters, query).slice(0, CLOSEST_SECTIONS);
   if (hits.length === 0)

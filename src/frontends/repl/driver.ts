@@ -263,7 +263,7 @@ export class ReplDriver {
         return this.print(renderGuidance([describeUnclear(meaning), ...FREE_PROMPT_GUIDANCE, bookAndQuit]));
       }
       case 'search':
-        return this.print((await import('./book-search.ts')).renderBookSearch(meaning.query));
+        return this.print((await import('./book-search.ts')).renderBookSearch(meaning));
       default:
         this.print(renderAdvice(meaning, problemBlocks(problem, source)));
         if (meaning.kind === 'run') await this.runLine(meaning.command, false);

@@ -55,7 +55,8 @@ function closeUnusedSandbox(state: BookState): BookState {
 /** Answers a line that was no command. Only a definition or a list of sections covers the page. */
 export function showReference(state: BookState, request: ReferenceRequest, line: string): BookState {
   if (request.kind === 'define') return showDefinitions(closeUnusedSandbox(state), request);
-  if (request.kind === 'search') return showClosestSections(state, request.query);
+  if (request.kind === 'search')
+    return { ...showClosestSections(state, request.query), notice: request.note ?? state.notice };
   const lead = request.kind === 'unclear' ? [describeUnclear(request)] : [];
   const reply =
     request.kind === 'lesson-help' && state.link === undefined

@@ -14,7 +14,7 @@ interface SearchDialogProps {
 
 export function SearchDialog({ initialQuery, initialHits }: SearchDialogProps): ReactElement {
   const {
-    state: { reading, chapters },
+    state: { reading, chapters, notice },
     dispatch,
   } = useBook();
   const [text, setText] = useState(initialQuery);
@@ -42,6 +42,8 @@ export function SearchDialog({ initialQuery, initialHits }: SearchDialogProps): 
         />
       }
     >
+      {/* The dialog covers the notice that came with the answer to a typed question. */}
+      {notice && query !== '' && query === initialQuery && <p className="search-definition">{notice}</p>}
       {entry !== undefined && (
         <p key={entry.term} className="search-definition">
           <strong>{entry.term}:</strong> {entry.definition}
