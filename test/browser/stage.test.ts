@@ -167,3 +167,14 @@ it('keeps working in a browser that refuses to change its history', async () => 
   await page.getByRole('heading', { level: 1, name: 'A PostgreSQL failover' }).waitFor();
   expect(await page.getByRole('alert').count()).toBe(0);
 });
+
+it.each([PHONE, { width: 1366, height: 768 }])(
+  'names the sites and a cut between groups at $width px',
+  async (viewport) => {
+    const commands = encodeURIComponent('use etcd a b c d e net="a b | c d | e"; cut a b | c d');
+    const page = await openPage(`${await exportPage()}#run=${commands}`, { viewport });
+    await page.getByRole('log').getByText('links cut between {a b} and {c d}').waitFor();
+    expect(await page.locator('.cluster-sites').innerText()).toBe('sites: a b | c d | e');
+    expect(await findLayoutFaults(page, '.cluster-figure')).toEqual([]);
+  },
+);
