@@ -51,9 +51,11 @@ export interface SwarmProfile {
 export function registerOperationsOf(system: System): readonly OperationSpec[] {
   const known = ['key', 'value', 'expected', 'expected|none'];
   return system.operations.filter(
-    ({ kind, params, registerTemplate }) =>
+    ({ kind, params, registerTemplate, onlyCreates }) =>
       registerTemplate !== undefined ||
-      (['write', 'read', 'delete', 'cas'].includes(kind) && params.every((word) => known.includes(word))),
+      (['write', 'read', 'delete', 'cas'].includes(kind) &&
+        onlyCreates !== true &&
+        params.every((word) => known.includes(word))),
   );
 }
 

@@ -22,6 +22,7 @@ export function cloneWorld(world: World): World {
   clone.nextCall = world.nextCall;
   clone.finished = world.finished.slice();
   clone.systemWriteIds = world.systemWriteIds.copy();
+  clone.expiries = world.expiries.copy();
   clone.systemWrites = world.systemWrites.slice();
 
   clone.machines = world.machines.map((machine) => machine.copy());

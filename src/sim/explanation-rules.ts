@@ -55,6 +55,8 @@ export interface ExplanationRule {
   readonly isCaptionOnly?: true;
   /** Replaces `summary` if the operation never received a response. */
   readonly unansweredSummary?: string;
+  /** Replaces `unansweredSummary` if the client gave up on a write that needed only more time. */
+  readonly earlySummary?: string;
   /**
    * Replaces `summary` if the decision answered a read that was stale, or acknowledged a write that a read then missed.
    */
@@ -126,6 +128,7 @@ export interface DecisionScope {
  * - `replaces`: the writes that the operation's client had seen and has now overwritten.
  * - `level`, `replicas`: with an answer, its consistency level, and the key's replicas at that time.
  * - `dc`: with an answer, the only data centre whose replicas counted.
+ * - `timedWrite`: the write whose TTL the node compared with its wall clock.
  * - `graceUs`: with a detection, how long the `unreachable` node may be down before the text is outdated.
  */
 export type RuleFact = string | number | readonly number[];

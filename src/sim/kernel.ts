@@ -5,7 +5,7 @@ import type { Call, Machine, ProcessInstance, ProcessKind, SimEvent } from './en
 import type { EventQueue } from './event-queue.ts';
 import type { StalledChannel } from './network/backlog.ts';
 import type { Network } from './network/network.ts';
-import type { PendingOp, SystemWrite } from './operations.ts';
+import type { PendingExpiry, PendingOp, SystemWrite } from './operations.ts';
 import type { Outcome } from './process.ts';
 import type { Trace } from './trace.ts';
 
@@ -24,6 +24,7 @@ export interface Kernel {
   readonly stalledChannels: Map<number, StalledChannel>;
   readonly systemWrites: SystemWrite[];
   readonly systemWriteIds: SharedMap<string, true>;
+  readonly expiries: SharedMap<string, PendingExpiry>;
   readonly trace: Trace | undefined;
   pending: number;
   nextCall: OpId;

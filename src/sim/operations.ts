@@ -35,3 +35,9 @@ export interface SystemWrite {
   readonly callRank: number;
   readonly returnRank: number;
 }
+
+/** When the value that `op` wrote is due to expire, in true time. */
+export interface PendingExpiry {
+  readonly op: OpId;
+  readonly dueUs: number;
+}

@@ -118,7 +118,7 @@ export const SYSTEM_CATALOG = {
     title: 'Redis',
     version: '7.0',
     tagline: 'in-memory store; asynchronous replicas, Sentinel, Cluster',
-    verbs: ['set', 'read', 'delete', 'add', 'replicaof', 'failover'],
+    verbs: ['set', 'read', 'delete', 'cas', 'add', 'replicaof', 'failover'],
   },
   'redis-active-active': {
     name: 'redis-active-active',

@@ -65,6 +65,8 @@ export interface ResultRecord extends Omit<ResultRow, ConvertedField> {
   readonly comparison?: readonly CommandComparison[];
   /** The fencing token that the operation obtained. */
   readonly fencingToken?: number;
+  /** The number that an increment left, if the reply says so. */
+  readonly sum?: number;
   /** How many replicas acknowledged the write, if the reply says so. */
   readonly acks?: number;
   /** As in `Outcome`. Used only by `compare`. */

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { openSession } from '../../src/commands/index.ts';
 import { followAdvice, run, systemsWith } from './follow-advice.ts';
 
+const mayRepeat = (n) => `may apply the change twice: to a real client, the outcome of command ${n} is unknown`;
 const OUTSIDE = 'runs outside the rolled-back transaction, whose earlier writes stay undone';
 
 describe.each(systemsWith('begin'))('a transfer on %s', (system) => {
@@ -34,7 +35,7 @@ describe.each(systemsWith('begin'))('a transfer on %s', (system) => {
 
   it('warns that a second attempt at the credit would run alone', () => {
     const { remedies } = followAdvice(`${cutOff}; add bob 30; add bob 30 @a`, 'read bob');
-    expect(remedies[0]).toMatchObject({ command: 'heal; add bob 30 @a', caveat: OUTSIDE });
+    expect(remedies[0]).toMatchObject({ command: 'heal; add bob 30 @a', caveat: `${mayRepeat(9)}; ${OUTSIDE}` });
   });
 
   it.each(['wait 1s', 'ben: read bob'])('still warns after `%s`', (step) => {
@@ -49,7 +50,7 @@ describe.each(systemsWith('begin'))('a transfer on %s', (system) => {
 
   it('gives no such warning once its client has rolled back', () => {
     const { remedies } = followAdvice(`${cutOff}; add bob 30; rollback; add bob 30 @a`, 'read bob');
-    expect(remedies[0]).toMatchObject({ command: 'heal; add bob 30 @a', caveat: undefined });
+    expect(remedies[0]).toMatchObject({ command: 'heal; add bob 30 @a', caveat: mayRepeat(10) });
   });
 
   it.each(['heal; set fee 1; partition you', 'wait 1m'])('warns for another key too, even after `%s`', (steps) => {
@@ -81,7 +82,9 @@ describe.each(systemsWith('begin'))('a transfer on %s', (system) => {
 
 it('warns that a credit would run alone after a nested begin has failed', () => {
   const script = 'postgresql; set alice 100; set bob 100; begin; add alice -30; partition you; begin; add bob 30';
-  expect(followAdvice(script, 'read bob').remedies).toMatchObject([{ command: 'heal; add bob 30', caveat: OUTSIDE }]);
+  expect(followAdvice(script, 'read bob').remedies).toMatchObject([
+    { command: 'heal; add bob 30', caveat: `${mayRepeat(8)}; ${OUTSIDE}` },
+  ]);
 });
 
 /** The explanation of command `n`, which must have failed with `error`. */

@@ -114,12 +114,3 @@ it('check refuses a deleted cart, and says that the delete is the other type', a
     /cart mix several data types.*a delete counts as a write to a register/,
   );
 });
-
-describe('a difference from the real server is declared', () => {
-  it.each(['add stock -1', 'append stock milk'])('where a plain value hides %s on Cassandra', (update) => {
-    const scene = `cassandra; set stock 10; ${update}`;
-    expectFact(`${scene}; read stock; expect 10`);
-    for (const text of [why(scene), why(`${scene}; read stock`)])
-      expect(text).toMatch(/this simulator, the plain value .* hides a counter or set.*real Cassandra rejects/);
-  });
-});

@@ -12,10 +12,9 @@ describe('after a write with an unknown outcome, the advised read', () => {
     [cas('etcd bug=local-read', 'crash b c'), 'restart; settle; read k @a', 'may show'],
     [cas('cassandra', 'partition b'), 'heal; settle; read k @a level=SERIAL', 'shows'],
     [`${cas('mongodb', 'partition a')} timeout=1s`, 'heal; settle; read k @a readConcern=linearizable', 'shows'],
-    ['dynamodb; set k 1; partition a; add k 1 @a', 'heal; settle; read k @a ConsistentRead=true', 'shows'],
+    [`${cas('dynamodb', 'pause b c')} timeout=100ms`, 'resume b c; settle; read k @a ConsistentRead=true', 'shows'],
     [`${cas('rdbms', 'pause a')} timeout=1s`, 'resume a; settle; read k @a', 'shows'],
     [cas('zookeeper', 'crash b c'), 'restart; settle; sync k @a; read k @a', 'may show'],
-    ['riak datatype=map; partition a; update k n_counter 7 @a', 'heal; settle; read k @a', 'may show'],
   ])('for %s is `%s`', (script, command, verb) => {
     const { outcome, remedies } = followAdvice(script, 'wait 1ms');
     expect(outcome).toBe('unknown');

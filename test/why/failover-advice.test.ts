@@ -36,14 +36,14 @@ it('moves a weaker write to the new primary', () => {
 
 it.each(['add n 1 @a timeout=2s', 'add n 1 @a'])('decides %s on the old primary before it reads the result', (add) => {
   expect(adviceFor(`${SYNC_B} nodes=2; partition a; promote b; ${add}`)).toEqual([
-    'heal; follow a b; settle; read n @b (may show whether command 4 took effect)',
+    "heal; follow a b; settle; read n @b (returns the value, but cannot tell command 4 from another client's change)",
   ]);
 });
 
 it('does not repeat an add that a former source keeps', () => {
   const failover = 'mysql rpl_semi_sync_source_enabled=ON; partition a; promote b; follow c b';
   expect(adviceFor(`${failover}; add n 5 @a timeout=2s`)).toEqual([
-    'heal; follow a b; settle; read n @b (may show whether command 5 took effect)',
+    "heal; follow a b; settle; read n @b (returns the value, but cannot tell command 5 from another client's change)",
   ]);
 });
 
@@ -201,7 +201,7 @@ it.each([
     'the master, a',
   ],
   [
-    'postgresql; crash a; promote b; set x 3@b; crash b; promote c; read x@c',
+    'postgresql; crash a; promote b; set x 3@b; crash b; promote c; crash c; begin @a',
     'a and b each return as another primary',
     'a second primary',
   ],
@@ -212,7 +212,7 @@ it.each([
     'applies nothing until',
   ],
   [
-    'mysql; stop_replica c sql_thread; set x 2; settle; crash a; promote b; pause b; promote c; read x@c',
+    'mysql; stop_replica c sql_thread; set x 2; settle; crash a; promote b; pause b; promote c; begin @a',
     'a returns as another source',
     'second',
   ],

@@ -17,7 +17,8 @@ const RACES = [
   { name: 'document', start: 'set k draft; settle', expected: 'draft', ana: 'edited', bo: 'signed' },
 ];
 
-describe.each([...systemsWith('cas'), MREC])('a cas on %s', (system) => {
+// The `cas` of Redis only creates a key.
+describe.each([...systemsWith('cas').filter((name) => name !== 'redis'), MREC])('a cas on %s', (system) => {
   const harmlessFault = system === 'rdbms' ? 'crash a; restart a; settle' : 'partition c';
   // HBase's client waits for a region to move, unless it runs out of retries.
   const atCrashedNode = system === 'hbase' ? '@a retries=1' : '@a';
@@ -65,6 +66,12 @@ describe.each([...systemsWith('cas'), MREC])('a cas on %s', (system) => {
 });
 
 describe('a refused condition', () => {
+  it('gets no way around a lock that is held on Redis', () => {
+    const { summary, remedies } = followAdvice('redis; ana: cas k none ana ttl=1m; bo: cas k none bo ttl=1m', 'read k');
+    expect(summary).toMatch(SAFE_RESPONSE);
+    expect(remedies).toEqual([]);
+  });
+
   it.each([
     [`${MREC}; ana: cas k none ana; bo: cas k none bo; ana: set k done`, 3],
     [`${MREC}; set k 1; settle; ana: delete k; bo: cas k 1 2`, 5],
@@ -127,7 +134,7 @@ describe.each(systemsWith('add'))('an increment on %s', (name) => {
     const { remedies, values } = followAdvice(`${start}; ${fault}; ${add}`, READ_AFTER_RECOVERY);
     const [{ command, caveat = '', value }] = remedies;
     const shown = String(run(openSession(), `use ${start}; ${fault}; ${add}; ${command}`).value);
-    expect(value).toBe(/^(shows|may show) whether/.test(caveat) ? shown : '11');
+    expect(value).toBe(/^returns the value, but cannot tell/.test(caveat) ? shown : '11');
     expect(values).not.toContain('21');
   });
 });
@@ -164,7 +171,9 @@ describe('a timed-out update of a Riak map', () => {
 
   it('is not repeated for a counter', () => {
     const { remedies, values } = follow('update k n_counter 7 @a');
-    expect(remedies).toMatchObject([{ command: 'heal; settle; read k @a' }]);
+    expect(remedies).toMatchObject([
+      { command: 'heal; settle; read k @a', caveat: expect.stringContaining('cannot tell') },
+    ]);
     expect(values).toEqual([[{ field: 'n_counter', value: '7' }]]);
   });
 

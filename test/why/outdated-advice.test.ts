@@ -61,5 +61,5 @@ it.each([
   ['postgresql', 'may show'],
   ['redis', 'may show'],
 ])('a plain read on %s %s whether a write took effect', (system, wording) => {
-  expect(why(`${system}; slow a 2s; add n 1 timeout=1s; crash a; restart a; why 3 #`)).toContain(`(${wording} whether`);
+  expect(why(`${system}; pause a; cas n none 1 @a timeout=1s`)).toContain(`(${wording} whether`);
 });

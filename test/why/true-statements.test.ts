@@ -187,7 +187,7 @@ it('an increment that may still arrive is not advised again', () => {
   const scene = 'dynamodb; partition c; add n 1@c timeout=300ms';
   expectFact(`${scene}; heal; settle; read n; expect 1`);
   expect(why(scene)).toMatch(
-    /What would change it: heal; settle; read n @c ConsistentRead=true \(shows whether command 3 took effect\)$/,
+    /What would change it: heal; settle; read n @c ConsistentRead=true \(returns the value, but cannot tell command 3 /,
   );
 });
 
@@ -292,15 +292,15 @@ describe('a vote for an equal log', () => {
 });
 
 describe('a replaced primary that restarts', () => {
-  it.each(['postgresql', 'mysql'])('is read only to salvage data on %s', (system) => {
+  it.each(['postgresql', 'mysql'])('is no remedy for a read on %s', (system) => {
     const text = why(`${system}; set x 1; partition a; set x 2; crash a; promote b; read x@b`);
-    expect(text).toMatch(/read x@a \(a returns as a second \w+, to be used only to salvage data\)/);
+    expect(text).toContain('x is now 2 on a (down)');
+    expect(text).not.toContain('read x@a');
   });
 
-  it.each(['begin @a', 'crash b; begin @a'])('is not said to be for salvage beside %s', (commands) => {
+  it.each(['begin @a', 'crash b; begin @a'])('comes with a warning beside %s', (commands) => {
     const text = why(`postgresql; set x 1; crash a; promote b; ${commands}`);
     expect(text).toContain('restart; begin @a (a returns as a second primary');
-    expect(text).not.toContain('salvage');
   });
 });
 

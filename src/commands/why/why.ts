@@ -37,7 +37,7 @@ function resolveCommandNumber({ session, n: current }: CommandContext, { n, more
 
 /**
  * Defaults to the last command, unless a background operation finished during it; then that
- * operation is explained.
+ * operation is explained. Of several, the last that did not succeed is preferred.
  */
 function findEntryToExplain(context: CommandContext, n: number | undefined): TimelineEntry | Problem {
   const { session, state } = context;
@@ -46,11 +46,10 @@ function findEntryToExplain(context: CommandContext, n: number | undefined): Tim
     const { head } = session;
     if (head === undefined || path.length === 0)
       return new Problem('nothing has happened yet', 'run a read, a write, a fault or a wait, and why explains it');
-    const { lastResult } = state;
-    const finishedDuringHead =
-      lastResult !== undefined && lastResult.atUs + lastResult.tookUs > (head.prev?.endUs ?? 0);
-    if (finishedDuringHead && lastResult.n !== head.n) return path.find((entry) => entry.n === lastResult.n) ?? head;
-    return head;
+    if (state.lastResult?.n === head.n) return head;
+    const finished = state.lateResults.during === head.n ? state.lateResults.rows : [];
+    const row = finished.findLast(({ outcome }) => outcome !== 'ok') ?? finished.at(-1);
+    return path.find((entry) => entry.n === row?.n) ?? head;
   }
   const found = path.find((entry) => entry.n === n);
   if (found !== undefined) return found;

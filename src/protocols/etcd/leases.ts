@@ -6,6 +6,7 @@ import { etcdRules as rules } from './rules.ts';
 import {
   type EtcdEffects,
   type EtcdEnv,
+  type EtcdRequest,
   type EtcdState,
   type EtcdWriteCommand,
   etcdTimers,
@@ -28,17 +29,21 @@ export function grantedTtlUs({ electionTicks, tickUs }: RaftConfig, requestedUs:
   return Math.max(requestedUs, Math.ceil(minimumUs / US_PER_S) * US_PER_S);
 }
 
+/** The TTL that a write asks for, if any. */
+export const requestedTtlUs = (request: EtcdRequest | EtcdWriteCommand): number | undefined =>
+  request.kind === 'put' || request.kind === 'cas' ? request.ttlUs : undefined;
+
 /** Attaches a new lease to the key that a log entry has just written. */
 export function grantLease(
   env: EtcdEnv,
   memory: EtcdState,
   effects: EtcdEffects,
-  { term }: RaftEntry,
+  { term, op }: RaftEntry,
   key: string,
   requestedUs: number,
 ): void {
   const ttlUs = grantedTtlUs(env.config, requestedUs);
-  memory.store.leases.set(key, { ttlUs, term });
+  memory.store.leases.set(key, { ttlUs, term, op });
   if (memory.raft.role === 'leader') startLeaseTimer(memory, effects, key, ttlUs);
 }
 
@@ -75,20 +80,10 @@ export function onLeaseExpiry(env: EtcdEnv, memory: EtcdState, effects: EtcdEffe
 }
 
 /** Records, for the write that created a leased key, that the leader has applied its revocation. */
-export function traceRevocation(
-  { self }: EtcdEnv,
-  { raft, store }: EtcdState,
-  effects: EtcdEffects,
-  key: string,
-): void {
-  // The revocation is the entry at `raft.applied`, so the write is the key's last put before that.
-  const write = raft.log.entries.items.findLast(({ index, command }) => {
-    const put = command as EtcdWriteCommand | null;
-    return index < raft.applied && put?.kind === 'put' && put.key === key;
-  });
-  const ttl = store.leases.get(key)?.ttlUs;
-  if (write !== undefined && ttl !== undefined)
-    effects.because?.(rules.leasedKeyDeleted, { node: self, key, ttl, op: write.op });
+export function traceRevocation({ self }: EtcdEnv, { store }: EtcdState, effects: EtcdEffects, key: string): void {
+  const lease = store.leases.get(key);
+  if (lease !== undefined)
+    effects.because?.(rules.leasedKeyDeleted, { node: self, key, ttl: lease.ttlUs, op: lease.op });
 }
 
 /**

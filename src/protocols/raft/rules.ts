@@ -178,6 +178,7 @@ export const raftRules = defineRules({
     effect: 'stored',
     template: '{leader:node} appended the request as entry {index} of term {term}, to be replicated to {others:nodes}',
     unansweredSummary: '{leader:node} logged the write, but could not commit it without a majority',
+    earlySummary: '{leader:node} logged the write, and was still replicating it to a majority',
     caption: 'the leader, {leader:node}, logged the request as entry {index}, and began to replicate it',
   },
   appendedAlone: {

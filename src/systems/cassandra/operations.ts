@@ -46,6 +46,7 @@ export type CassandraRequest = { readonly timeoutUs: number } & (
 export const operations: readonly OperationSpec[] = [
   {
     ...standardOperations.set,
+    valueType: 'plain value',
     help: 'UPDATE kv SET v = value WHERE k = key',
     example: 'set x apple level=quorum',
     buildRequest,
@@ -61,17 +62,29 @@ export const operations: readonly OperationSpec[] = [
   { ...standardOperations.delete, help: 'DELETE FROM kv WHERE k = key: writes a tombstone', buildRequest },
   {
     ...standardOperations.cas,
+    valueType: 'plain value',
     help: 'a lightweight transaction: UPDATE kv SET v = value WHERE k = key IF v = expected; `none` is IF NOT EXISTS. It uses a quorum at any `level` (a local one at LOCAL_SERIAL); `commit-level` sets how many replicas must apply it',
     noteOn: noteIgnoredLevel,
     buildRequest,
   },
-  { ...standardOperations.add, help: 'UPDATE counters SET n = n + value WHERE k = key', buildRequest },
+  {
+    ...standardOperations.add,
+    valueType: 'counter',
+    help: 'UPDATE counters SET n = n + value WHERE k = key',
+    buildRequest,
+  },
   {
     ...standardOperations.append,
+    valueType: 'set',
     help: 'UPDATE sets SET s = s + {value} WHERE k = key: each element is a separate cell',
     buildRequest,
   },
-  { ...standardOperations.remove, help: 'UPDATE sets SET s = s - {value} WHERE k = key', buildRequest },
+  {
+    ...standardOperations.remove,
+    valueType: 'set',
+    help: 'UPDATE sets SET s = s - {value} WHERE k = key',
+    buildRequest,
+  },
   {
     verb: 'repair',
     copiesWrites: true,

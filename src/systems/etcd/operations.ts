@@ -1,7 +1,7 @@
 import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { etcdErrors } from '../../protocols/etcd/errors.ts';
-import type { EtcdRequest } from '../../protocols/etcd/types.ts';
+import type { EtcdRequest, LeasableRequest } from '../../protocols/etcd/types.ts';
 import type { Outcome } from '../../sim/process.ts';
 import { alternativesOnOtherNodes, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec, Options } from '../system.ts';
@@ -14,17 +14,15 @@ function buildRequest(call: OperationCall): EtcdRequest | Problem {
   if (key === '')
     return new Problem('etcdserver: key is not provided', { before: 'give a key, such as ', example: 'set x apple' });
   switch (call.kind) {
-    case 'write': {
-      const put = { kind: 'put', key, value: call.value ?? '', timeoutUs } as const;
-      const { ttl } = call.options;
-      if (ttl === undefined) return put;
-      const ttlUs = parseTtl(ttl);
-      return isProblem(ttlUs) ? ttlUs : { ...put, ttlUs };
-    }
+    case 'write':
+      return withTtl({ kind: 'put', key, value: call.value ?? '', timeoutUs }, call.options);
     case 'delete':
       return { kind: 'delete', key, timeoutUs };
     case 'cas':
-      return { kind: 'cas', key, expected: call.expected ?? null, value: call.value ?? '', timeoutUs };
+      return withTtl(
+        { kind: 'cas', key, expected: call.expected ?? null, value: call.value ?? '', timeoutUs },
+        call.options,
+      );
     case 'read':
       return {
         kind: 'range',
@@ -36,6 +34,12 @@ function buildRequest(call: OperationCall): EtcdRequest | Problem {
     default:
       return new Problem(`etcd does not support ${call.verb}`, 'use set, read, delete or cas');
   }
+}
+
+function withTtl(request: LeasableRequest, { ttl }: Options): EtcdRequest | Problem {
+  if (ttl === undefined) return request;
+  const ttlUs = parseTtl(ttl);
+  return isProblem(ttlUs) ? ttlUs : { ...request, ttlUs };
 }
 
 export const operations: readonly OperationSpec[] = [

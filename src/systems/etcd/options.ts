@@ -97,7 +97,7 @@ export const options: readonly OptionSpec[] = [
   },
   {
     name: 'ttl',
-    on: ['set'],
+    on: ['set', 'cas'],
     values: 'text',
     help: 'attach the key to a new lease that is never renewed, such as ttl=10s; a TTL below the minimum (2 s by default) is raised to it',
   },

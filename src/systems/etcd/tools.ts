@@ -127,7 +127,7 @@ export const tools: readonly Tool[] = [
       },
       {
         typed: 'lock|elect ...',
-        remedy: 'cas KEY none OWNER takes a free lock, but does not wait for it or release it',
+        remedy: 'cas KEY none OWNER ttl=10s takes a free lock, but does not wait for it or renew it',
       },
       { typed: 'move-leader ...', nearest: 'crash the leader, or start with use etcd leader=NODE' },
       { typed: 'snapshot ...', nearest: 'fork backup, and later switch backup' },

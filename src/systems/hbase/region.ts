@@ -23,7 +23,7 @@ export function applyEdits({ edits, rows, outcomes }: Region, newEdits: readonly
 
 /** Only an increment stores a number, and only an increment returns its result. */
 const successOutcome = (value: CellValue | null): Outcome =>
-  typeof value === 'number' ? { status: 'ok', value } : { status: 'ok' };
+  typeof value === 'number' ? { status: 'ok', value, sum: value } : { status: 'ok' };
 
 /** Returns a mutation's outcome and the cell's new value, which applies only on success. */
 export function evaluateMutation(old: CellValue | null, mutation: Mutation): readonly [Outcome, CellValue | null] {

@@ -81,6 +81,8 @@ const WRITE_CONCERN = 'writeConcern: {w: <w> [, j: <j>] [, wtimeout: <n>]}';
 const WRITE_OPTIONS = '@<host> w=<w> j=<j> wtimeout=<n>';
 const READ = 'read <key> @<host> readConcern=<level> readPreference=<mode>';
 
+const UPDATE_BY_ID = 'db.kv.updateOne|db.kv.updateMany|db.kv.update|db.kv.findOneAndUpdate({_id: <key>}';
+
 const COLLECTION_FORMS: readonly ToolForm[] = [
   { typed: 'db.kv.findOne({_id: <key>})', runs: READ },
   { typed: 'db.kv.find({_id: <key>}) [.readConcern(<level>)] [.readPref(<mode>)]', runs: READ },
@@ -115,7 +117,7 @@ const legacyShell: Tool = {
   flagLimits: { '--host': { value: /^[^/]*$|:\/\// } },
   checkQueries,
   noteOn: (command) => noteUnreadScript(command) ?? noteOpenShell(command),
-  otherwise: 'set, read, delete, cas, stepdown, config, state',
+  otherwise: 'set, read, delete, cas, add, stepdown, config, state',
   forms: [
     { typed: 'rs.stepDown([60 [, 10]])', runs: 'stepdown @<host>', check: checkDirect },
     {
@@ -150,8 +152,13 @@ const legacyShell: Tool = {
     { typed: 'db.adminCommand({setDefaultRWConcern ...', nearest: 'config w=majority readConcern=majority' },
     { typed: 'rs.* ...', nearest: 'state <node>' },
     {
+      typed: `${UPDATE_BY_ID}, {$inc ...`,
+      nearest: 'add <key> AMOUNT @<host>',
+      note: 'only fixed calls on the collection kv are simulated',
+    },
+    {
       typed: 'db.* ...',
-      nearest: 'read KEY, set KEY VALUE, cas KEY OLD NEW or delete KEY',
+      nearest: 'read KEY, set KEY VALUE, add KEY AMOUNT, cas KEY OLD NEW or delete KEY',
       note: 'only fixed calls on the collection kv are simulated',
     },
   ],

@@ -1,6 +1,7 @@
 import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
+import { parseDuration } from '../../core/units.ts';
 import type { Outcome } from '../../sim/process.ts';
 import { alternativesOnOtherNodes, hasNoTimeout, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
@@ -56,6 +57,22 @@ function directoryFor(
   return sentinel && !isDirect ? 'sentinel' : undefined;
 }
 
+function buildSetIfAbsent({ key = '', value = '', expected, options }: OperationCall): RedisCommand | Problem {
+  if (expected !== undefined)
+    return new Problem(
+      'Redis 7.0 compares a value only in a script or with WATCH, which are not simulated',
+      'cas KEY none VALUE sets a key that does not exist (SET NX); on etcd, cas compares any value',
+    );
+  const command = { kind: 'set', key, value, wait: undefined, ifAbsent: true } as const;
+  const { ttl } = options;
+  if (ttl === undefined) return command;
+
+  const ttlUs = parseDuration(ttl);
+  if (isProblem(ttlUs)) return ttlUs;
+  if (ttlUs > 0 && ttlUs % 1000 === 0) return { ...command, ttlUs };
+  return new Problem("ERR invalid expire time in 'set' command", 'use whole milliseconds, at least 1, such as ttl=30s');
+}
+
 const NO_MASTER = /^(no[ -]one|none)$/i;
 
 /** `replicaof b no one` gives the source b, and `replicaof b b` gives NO_MACHINE; see `RedisCommand`. */
@@ -108,8 +125,16 @@ export const operations: readonly OperationSpec[] = [
     mayBlock: mayBlockOnWait,
   },
   {
+    ...standardOperations.cas,
+    onlyCreates: true,
+    help: 'set a key only if it does not exist (SET NX); with ttl=, it expires (PX)',
+    example: 'cas job none ana ttl=30s',
+    buildRequest: requestFor(buildSetIfAbsent),
+    mayBlock: mayBlockOnWait,
+  },
+  {
     ...standardOperations.add,
-    help: 'add to a number (INCRBY)',
+    help: 'add to a number, and return the result (INCRBY)',
     example: 'add stock -1',
     buildRequest: requestFor((call) => {
       const { key = '', value = '' } = call;

@@ -8,10 +8,16 @@ import type { RedisConfig } from './types.ts';
 export const options: readonly OptionSpec[] = [
   {
     name: 'wait',
-    on: ['use', 'set', 'delete', 'add'],
+    on: ['use', 'set', 'delete', 'cas', 'add'],
     values: 'integer',
     range: [0, 1000],
     help: 'after a write, wait up to timeout= for this many replicas to acknowledge it; the reply says how many did',
+  },
+  {
+    name: 'ttl',
+    on: ['cas'],
+    values: 'duration',
+    help: 'the key expires after this time (PX), by the wall clock of whichever server is asked',
   },
   {
     name: 'min-replicas-to-write',
@@ -129,7 +135,7 @@ export const options: readonly OptionSpec[] = [
   },
   {
     name: 'timeout',
-    on: ['use', 'set', 'read', 'delete', 'add', 'replicaof', 'failover'],
+    on: ['use', 'set', 'read', 'delete', 'cas', 'add', 'replicaof', 'failover'],
     values: 'duration',
     help: 'client timeout; with wait=, the timeout of WAIT',
   },

@@ -2,6 +2,7 @@ import type { MachineId } from '../../core/ids.ts';
 import { formatCount } from '../../core/text.ts';
 import { formatDuration, US_PER_S } from '../../core/units.ts';
 import { type ConnectedReplica, LogShipping } from '../../protocols/log-shipping/index.ts';
+import type { CommitWaiter } from '../../protocols/log-shipping/types.ts';
 import { timerKinds } from '../../sim/program.ts';
 import type { DetectorEnv } from '../helpers.ts';
 import { shardOfNode } from './hash-slots.ts';
@@ -32,6 +33,8 @@ export const redisTimers = timerKinds({
   fsync: 'background',
   waitTimeout: 'once',
   failoverRetry: 'once',
+  expireCycle: 'background',
+  nextDeadline: 'once',
 });
 
 /** Redis replication. `ReplicationHooks` in protocols/log-shipping/types.ts defines the hooks. */
@@ -74,22 +77,25 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
       ...(need > of.length ? { lacking: `${formatCount(need, 'replica')}, but the cluster has ${of.length}` } : {}),
     };
   },
-  onReplicated(env, state, effects, { op, at, level }) {
+  onReplicated(env, state, effects, wait) {
+    const { op, at, level } = wait;
     effects.cancel(redisTimers.waitTimeout, op);
     if (level !== NO_WAIT) {
-      effects.reply(op, waitResult(countAcknowledgements(state, at)));
+      effects.reply(op, waitResult(state, wait, countAcknowledgements(state, at)));
       return;
     }
-    effects.reply(op, { kind: 'result', status: 'ok' });
+    effects.reply(op, writeResult(state, wait));
     const how = env.config.fsync === 'always' ? 'after flushing to disk' : 'from memory';
     effects.because?.(env.size === 1 ? rules.wroteAlone : rules.wrote, { node: env.self, how });
   },
-  apply({ keys }, { change }) {
+  apply({ keys, expiringKeys }, { change }) {
     if (change.value === null) keys.delete(change.key);
     else keys.set(change.key, change);
+    if (change.value !== null && change.expiry !== undefined) expiringKeys.set(change.key, change);
+    else if (expiringKeys.size > 0) expiringKeys.delete(change.key);
   },
-  resetAppliedState: ({ keys }) => {
-    for (const key of [...keys.map.keys()]) keys.delete(key);
+  resetAppliedState: ({ keys, expiringKeys }) => {
+    for (const table of [keys, expiringKeys]) for (const key of [...table.map.keys()]) table.delete(key);
   },
   /**
    * A replica whose history the master recognises gets a partial resync (PSYNC); any other gets a
@@ -124,8 +130,15 @@ export function countAcknowledgements({ replicas }: RedisState, offset: number):
   return [...replicas.values()].filter(({ received }) => received >= offset).length;
 }
 
-export function waitResult(acks: number): CommandResult {
-  return { kind: 'result', status: 'ok', acks, note: `WAIT: (integer) ${acks}` };
+/** The reply to a write that has been applied. INCRBY returns the new number. */
+export function writeResult({ log }: RedisState, { op, at }: CommitWaiter): CommandResult {
+  const entry = log.at(at - 1);
+  if (entry?.op !== op || !entry.change.isCounter) return { kind: 'result', status: 'ok' };
+  return { kind: 'result', status: 'ok', sum: Number(entry.change.value) };
+}
+
+export function waitResult(state: RedisState, wait: CommitWaiter, acks: number): CommandResult {
+  return { ...writeResult(state, wait), acks, note: `WAIT: (integer) ${acks}` };
 }
 
 export function replicationInfo(self: MachineId, { source, log, runId, needsFullResync }: RedisState): RedisMessage {

@@ -25,8 +25,8 @@ const SERVER_SETTINGS = {
 const SENTINEL_SETTINGS = { quorum: POSITIVE, 'down-after-milliseconds': POSITIVE, 'failover-timeout': POSITIVE };
 
 const CONFIG_SET_NOTE = `${CLUSTER_WIDE_NOTE} It also survives a restart, for which real Redis needs CONFIG REWRITE.`;
-const CONDITIONAL_WRITES =
-  'for a conditional write, use cas on etcd; section 9.6 of the book shows a Redis lock lost at failover';
+const LOCK_FORM = 'SET KEY VALUE NX PX 30000';
+const SET_NX = 'cas <key> none <value> @<host>';
 
 /** Says why Redis would reject a command that runs here, if it would. */
 type Objection = (target: ToolTarget) => string | undefined;
@@ -62,6 +62,15 @@ const withNote = (fixed: string, ...objections: readonly Objection[]): Pick<Tool
 });
 
 const withObjections = (...objections: readonly Objection[]): Pick<ToolForm, 'variant'> => withNote('', ...objections);
+
+const expiringSetForms = (option: string, unit: string): readonly ToolForm[] =>
+  [`NX ${option} <n>`, `${option} <n> NX`].map((options) => ({
+    typed: `SET <key> <value> ${options}`,
+    runs: `${SET_NX} ttl=<n>${unit}`,
+    ...withObjections(({ values: { n = '' } }) =>
+      COUNT.test(n) ? undefined : 'Redis accepts only an integer without leading zeros.',
+    ),
+  }));
 
 /** With Sentinels or in a Redis Cluster, our client looks up the master. redis-cli does not. */
 const findsMaster = (settings: Options): boolean =>
@@ -109,7 +118,7 @@ export const tools: readonly Tool[] = [
     staysLocal: findsMaster,
     redirects: { flag: '-c', setting: 'cluster-enabled' },
     harmless: '-c -n=0 --raw --no-raw --tls --no-auth-warning',
-    otherwise: 'set, read, delete, add, replicaof, failover, config, state',
+    otherwise: 'set, read, delete, cas, add, replicaof, failover, config, state',
     forms: [
       {
         typed: '',
@@ -118,6 +127,9 @@ export const tools: readonly Tool[] = [
         note: 'Unlike redis-cli, the simulated client finds the master itself. To stay on a node, end a command with @NODE.',
       },
       { typed: 'SET <key> <value>', runs: 'set <key> <value> @<host>' },
+      { typed: 'SET <key> <value> NX', runs: SET_NX },
+      ...expiringSetForms('EX', 's'),
+      ...expiringSetForms('PX', 'ms'),
       { typed: 'GET <key>', runs: 'read <key> @<host>' },
       { typed: 'DEL|UNLINK <key>', runs: 'delete <key> @<host>' },
       { typed: 'INCR <key>', runs: 'add <key> 1 @<host>' },
@@ -190,18 +202,26 @@ export const tools: readonly Tool[] = [
         nearest: 'set KEY VALUE wait=<n> timeout=DURATION',
         note: 'WAIT is an option of the write that it follows',
       },
+      ...['XX', 'GET', 'KEEPTTL', 'EXAT', 'PXAT'].map((option) => ({
+        typed: `SET <key> <value> [NX] [EX|PX <ms>] [NX] ${option} ...`,
+        remedy: `SET takes only NX, alone or with EX or PX: ${LOCK_FORM}`,
+        note: `the option ${option} of SET is not simulated`,
+      })),
       {
-        typed: 'SET <key> <value> NX|XX|EX|PX|EXAT|PXAT|GET|KEEPTTL ...',
-        remedy: `set <key> <value> @<host> always overwrites and never expires; ${CONDITIONAL_WRITES}`,
-        note: 'the options of SET are not simulated',
+        typed: 'SET <key> <value> EX|PX <n>',
+        remedy: `set <key> <value> @<host> never expires; for a key that does, add NX: ${LOCK_FORM}`,
+        note: 'EX and PX are not simulated without NX',
       },
       {
-        typed: 'SETNX|MSETNX|HSETNX <key> ...',
-        remedy: `set <key> VALUE @<host> always overwrites; ${CONDITIONAL_WRITES}`,
+        typed: 'SET <key> <value> NX|EX|PX ...',
+        remedy: `write, for example, ${LOCK_FORM}`,
+        note: 'SET takes NX, and one of EX and PX with a positive integer',
       },
+      { typed: 'SETNX <key> ...', nearest: 'cas <key> none VALUE @<host>' },
+      { typed: 'MSETNX|HSETNX <key> ...', remedy: 'cas <key> none VALUE @<host> sets only one key, to a string' },
       {
         typed: 'SETEX|PSETEX|GETEX|EXPIRE|PEXPIRE|EXPIREAT|TTL|PTTL <key> ...',
-        remedy: 'keys never expire here; on etcd, set has ttl=',
+        remedy: `a key gets its expiry only from ${LOCK_FORM}, and state NODE shows the time left`,
       },
       {
         typed: 'MSET|GETSET|GETDEL <key> ...',
@@ -224,7 +244,7 @@ export const tools: readonly Tool[] = [
       { typed: 'FLUSHALL|FLUSHDB ...', nearest: 'reset' },
       {
         typed: 'MULTI|EXEC|WATCH|EVAL ...',
-        remedy: 'the only atomic read-modify-write here is an increment: add KEY N',
+        remedy: 'the only atomic read-modify-writes here are add KEY N and cas KEY none VALUE',
       },
       { typed: 'PING|KEYS|SCAN|DBSIZE|INFO|ROLE|CLUSTER|SENTINEL ...', nearest: 'state <node>' },
     ],

@@ -28,6 +28,16 @@ export interface ReplicatedWrite {
   readonly isCounter: boolean;
   /** Set on a DEL of a missing key, which does not advance the replication offset. */
   readonly isNoOp?: true;
+  /** Set if the key expires, and on the DEL with which it did. */
+  readonly expiry?: Expiry;
+}
+
+interface Expiry {
+  /** A time of the wall clock. */
+  readonly deadlineUs: number;
+  /** The TTL that was asked for, and the call that asked. A real server keeps neither. */
+  readonly ttlUs: number;
+  readonly op: OpId;
 }
 
 export type RedisCommand =
@@ -37,6 +47,9 @@ export type RedisCommand =
       readonly key: string;
       readonly value: string | null;
       readonly wait: WaitOptions | undefined;
+      /** The options NX and PX. */
+      readonly ifAbsent?: true;
+      readonly ttlUs?: number;
     }
   | { readonly kind: 'incrby'; readonly key: string; readonly delta: number; readonly wait: WaitOptions | undefined }
   /** Redis's CLIENT UNBLOCK command, which ends a WAIT early. */
@@ -132,6 +145,8 @@ export type RedisMessage =
 
 export interface RedisState extends LogShippingState<ReplicatedWrite> {
   readonly keys: SharedMap<string, ReplicatedWrite>;
+  /** Those of `keys` that have an expiry. */
+  readonly expiringKeys: SharedMap<string, ReplicatedWrite>;
   /** The replication ids that allow a partial resync: this server's and its previous masters'. */
   replicationIds: readonly number[];
   readonly runId: number;

@@ -1,4 +1,5 @@
 import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { lookUpKey, scheduleExpiry, traceExpiry } from './expiry.ts';
 import { connectedReplicas, logShipping, NO_WAIT, redisTimers, WAIT_LEVEL_PREFIX } from './replication.ts';
 import { rules } from './rules.ts';
 import type { RedisCommand, RedisEffects, RedisEnv, RedisState, ReplicatedWrite } from './types.ts';
@@ -7,6 +8,8 @@ import type { RedisCommand, RedisEffects, RedisEnv, RedisState, ReplicatedWrite 
 const READ_ONLY = "READONLY You can't write against a read only replica.";
 const NO_REPLICAS = 'NOREPLICAS Not enough good replicas to write.';
 const NOT_AN_INTEGER = 'ERR value is not an integer or out of range';
+/** How redis-cli shows the reply to a SET NX whose key exists. */
+const NOT_SET = '(nil)';
 
 /** Redis computes replica lag once a second, in whole seconds. */
 const ROUNDING_US = 500_000;
@@ -23,19 +26,31 @@ export function executeWrite(
     effects.reply(call, { kind: 'result', status: 'fail', error: refusal });
     return;
   }
-  const change =
-    query.kind === 'set'
-      ? { key: query.key, value: query.value, isCounter: false }
-      : incrementValue(state, query.key, query.delta);
+  const { key } = query;
+  const current = lookUpKey(env, state, effects, key);
+  const isConditional = query.kind === 'set' && query.ifAbsent === true;
+  if (isConditional) traceExpiry(env, state, effects, call, key);
+  if (isConditional && current !== undefined) {
+    effects.read?.(call);
+    effects.because?.(rules.keyExists, { node: env.self, key, value: current.value ?? '' });
+    effects.reply(call, { kind: 'result', status: 'fail', compared: true, error: NOT_SET });
+    return;
+  }
+
+  const change = query.kind === 'set' ? newValue(env, call, query) : incrementValue(current, key, query.delta);
   if (change === undefined) {
-    effects.because?.(rules.notNumber, { key: query.key, value: state.keys.get(query.key)?.value ?? '' });
+    effects.because?.(rules.notNumber, { key, value: current?.value ?? '' });
     effects.reply(call, { kind: 'result', status: 'fail', error: NOT_AN_INTEGER });
     return;
   }
-  const isNoOp = change.value === null && (state.keys.get(change.key)?.value ?? null) === null;
+  const isNoOp = change.value === null && current === undefined;
   effects.wrote?.(call, call);
   logShipping.append(env, state, effects, isNoOp ? { ...change, isNoOp } : change, call);
   logShipping.applyAll(state);
+  // An increment leaves the key's expiry as it is.
+  if (change.expiry === undefined || change.expiry.op === call) effects.recordTtl(key, change.expiry?.ttlUs);
+  if (change.expiry !== undefined) scheduleExpiry(env, state, effects);
+
   const { wait } = query;
   if (wait !== undefined && wait.timeoutUs > 0)
     effects.timer(redisTimers.waitTimeout, call, wait.timeoutUs, wait.timeoutUs);
@@ -75,7 +90,16 @@ function writeRejection(env: RedisEnv, state: RedisState, effects: RedisEffects)
   return NO_REPLICAS;
 }
 
-function incrementValue({ keys }: RedisState, key: string, by: number): ReplicatedWrite | undefined {
-  const sum = Number(keys.get(key)?.value ?? '0') + by;
-  return Number.isSafeInteger(sum) ? { key, value: String(sum), isCounter: true } : undefined;
+function newValue(
+  env: RedisEnv,
+  op: OpId,
+  { key, value, ttlUs }: Extract<RedisCommand, { kind: 'set' }>,
+): ReplicatedWrite {
+  const write = { key, value, isCounter: false };
+  return ttlUs === undefined ? write : { ...write, expiry: { deadlineUs: env.clockUs() + ttlUs, ttlUs, op } };
+}
+
+function incrementValue(current: ReplicatedWrite | undefined, key: string, by: number): ReplicatedWrite | undefined {
+  const sum = Number(current?.value ?? '0') + by;
+  return Number.isSafeInteger(sum) ? { ...current, key, value: String(sum), isCounter: true } : undefined;
 }

@@ -44,7 +44,7 @@ export const riak: System = {
       'value as a sibling; the simulated client hides it, even with `merge=none`.',
     '`append` and `remove` work on shopping carts: plain objects whose siblings the client merges by union ' +
       '(`merge=none` shows the siblings). With `datatype=set` they operate on an add-wins set. `add` updates a ' +
-      'counter in any bucket that allows siblings, as in Riak 1.4 and later.',
+      'counter in any bucket that allows siblings, as in Riak 1.4 and later. To use its key for a plain object, or the reverse, delete it first.',
     'With `datatype=map`, a key has fields that merge according to their type: the later timestamp wins for ' +
       'registers, and `enable` wins for flags. `remove` removes only the updates that you fetched; concurrent ' +
       'updates to the field survive. `check` does not support maps.',

@@ -131,6 +131,7 @@ function validateBucketType(
 export const operations: readonly OperationSpec[] = [
   {
     ...standardOperations.set,
+    valueType: 'plain value',
     help: 'store an object with the context of your last fetch; overwriting without a fetch creates a sibling',
     example: 'set x apple pw=quorum',
     buildRequest: requestFor('put'),
@@ -144,23 +145,29 @@ export const operations: readonly OperationSpec[] = [
   },
   {
     ...standardOperations.delete,
+    clearsType: true,
     help: 'store a tombstone',
     resolveArguments: excludeMapsFromHistory,
     buildRequest: requestFor('delete'),
   },
   {
     ...standardOperations.add,
+    valueType: 'counter',
     help: 'increment a counter; increments from all nodes are summed',
     buildRequest: requestFor('count'),
   },
   {
     ...standardOperations.append,
+    valueType: 'plain value',
+    checksType: true,
     help: 'fetch the cart, merge its siblings, add to it and store it; with datatype=set: add to the set',
     example: 'append cart milk',
     buildRequest: requestFor('add'),
   },
   {
     ...standardOperations.remove,
+    valueType: 'plain value',
+    checksType: true,
     help: 'like append, but removes an item; in a set or map, only what you fetched is removed',
     example: 'remove cart milk',
     resolveArguments: excludeMapsFromHistory,

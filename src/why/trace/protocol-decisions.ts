@@ -145,7 +145,7 @@ export function mergeReasonsAcrossNodes(run: IndexedRun, reasons: readonly Reaso
 }
 
 /** Which of a rule's summaries to use. `decisionSummary` and `staleSummary` fall back to `summary`. */
-export type SummaryForm = 'summary' | 'unansweredSummary' | 'decisionSummary' | 'staleSummary';
+export type SummaryForm = 'summary' | 'unansweredSummary' | 'earlySummary' | 'decisionSummary' | 'staleSummary';
 
 /**
  * The plain-language text of each reason that has one. A repeated reason takes the position of its
