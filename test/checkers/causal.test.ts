@@ -236,17 +236,17 @@ describe('the explanation of a causal violation', () => {
     ).toEqual([
       false,
       [1, 2, 3, 4, 5],
-      '#5 read a from #1 although it comes causally after #2, which wrote b and follows #1',
+      '#5 read "a" from #1 although it comes causally after #2, which wrote "b" and follows #1',
     ]);
     expect(summarize(pram, w('p', 'x', 'a'), r('q', 'x', 'b'))).toEqual([
       false,
       [2],
-      '#2 read b, which had not been written',
+      '#2 read "b", which had not been written',
     ]);
     expect(summarize(causal, r('p', 'x', 'a'), w('p', 'x', 'a'))).toEqual([
       false,
       [1, 2],
-      '#1 read a, which its own process wrote only later, in #2',
+      '#1 read "a", which its own process wrote only later, in #2',
     ]);
     expect(summarize(causal, r('p', 'x', 'a'), w('p', 'y', 'b'), r('q', 'y', 'b'), w('q', 'x', 'a'))[2]).toMatch(
       /^#\d read [ab] from #\d, which itself comes causally after #\d$/,

@@ -224,7 +224,11 @@ describe('a witness', () => {
       [1, 2, 4],
       '#4 read "init" although #2 had written "apple" before #4 began',
     ]);
-    expect(reason(init, op(3, 'read', 'pear', 5, 6))).toEqual([false, [3], '#3 read pear, which had not been written']);
+    expect(reason(init, op(3, 'read', 'pear', 5, 6))).toEqual([
+      false,
+      [3],
+      '#3 read "pear", which had not been written',
+    ]);
     expect(
       reason(
         init,
@@ -232,15 +236,15 @@ describe('a witness', () => {
         op(3, 'read', 'apple', 5, 6),
         op(4, 'read', 'init', 7, 8),
       ),
-    ).toEqual([false, [1, 2, 3, 4], '#4 read init after #3 had read apple, which is newer']);
+    ).toEqual([false, [1, 2, 3, 4], '#4 read "init" after #3 had read "apple", which is newer']);
     expect(reason(init, op(2, 'write', null, 3, 4), op(3, 'read', 'init', 5, 6))).toEqual([
       false,
       [1, 2, 3],
-      '#3 read init although #2 had deleted it before #3 began',
+      '#3 read "init" although #2 had deleted it before #3 began',
     ]);
     expect(reason(init, apple, op(3, 'read', 'apple', 5, 6))).toEqual([true, undefined, undefined]);
     const early = op(3, 'read', 'pear', 5, 6);
-    const expected = [false, [3, 5], '#3 read pear before #5 began to write it'];
+    const expected = [false, [3, 5], '#3 read "pear" before #5 began to write it'];
     expect(reason(init, early, op(5, 'write', 'pear', 7, 8))).toEqual(expected);
     // The witness may include an unacknowledged cas. An acknowledged one would be invalid without
     // the write that it observed.
@@ -249,7 +253,7 @@ describe('a witness', () => {
     expect(reason(init, early, { ...op(5, 'cas', 'pear', 7, 8), expected: 'init' })).toEqual([
       false,
       [3],
-      '#3 read pear, which had not been written',
+      '#3 read "pear", which had not been written',
     ]);
   });
 

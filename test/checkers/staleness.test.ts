@@ -224,7 +224,7 @@ describe('string appends', () => {
       false,
       '#3 read "a", which no order of #1 and #2 produces',
     ]);
-    expect(measure(regularRegister, ...both, 'q r x c')).toEqual([false, '#3 read c, which had not been written']);
+    expect(measure(regularRegister, ...both, 'q r x c')).toEqual([false, '#3 read "c", which had not been written']);
   });
 
   it('with unknown outcomes may or may not be visible', () => {
@@ -298,12 +298,12 @@ describe('t-staleness', () => {
       summarize('p w x 1 @0-10', 'p w x 2 @20-90', 'r r x 2 @25-35', 'q r x 1 @40-50', 'r r x nil @95-99'),
     ).toEqual([
       true,
-      'worst case: #5 read no value 0.085 ms after #1 had written 1; reversing the order of the writes would not reduce the staleness',
+      'worst case: #5 read no value, 0.085 ms after #1 had written 1; reversing the order of the writes would not reduce the staleness',
       staleness(85),
     ]);
     expect(summarize('p w x 1 @0-10', 'p w x 2 @20-90', 'r r x 2 @25-35', 'q r x 1 @40-50')).toEqual([
       true,
-      'worst case: #4 read 1 0.005 ms after #3 had read 2; reversing the order of the writes would not reduce the staleness',
+      'worst case: #4 read 1, 0.005 ms after #3 had read 2; reversing the order of the writes would not reduce the staleness',
       staleness(5),
     ]);
   });
