@@ -11,23 +11,33 @@ import { copyOn, replicasOf, statusOf } from './write-fate.ts';
 // Replicas are compared by the write that they have, and not by its value. After `set x 1; set x 2; set x 1`, a replica
 // that lags by two writes also shows 1.
 
-/** Notes the agreements that were reached before command `n`. */
-export function noteAgreedValues(state: SessionState, n: OpId): void {
-  const decidedKeys = new Set<string>();
+/**
+ * Notes the agreements that were reached before command `n`. If that is an operation on one key, only two keys matter
+ * now: its own, and that of the oldest followed write, which it may push out.
+ */
+export function noteAgreedValues(state: SessionState, n: OpId, ownKey?: string): void {
+  const { followedWrites } = state;
+  const keys = followedWrites.slice(0, ownKey === undefined ? undefined : 1).map(({ operation }) => operation.key);
+  for (const key of new Set(ownKey === undefined ? keys : [...keys, ownKey])) {
+    const value = state.agreedValues.has(key) ? undefined : findAgreedValue(state, key);
+    if (value !== undefined) state.agreedValues.set(key, { value, since: n });
+  }
+}
+
+function findAgreedValue(state: SessionState, key: string): string | null | undefined {
   for (const write of state.followedWrites.toReversed()) {
     const { operation } = write;
-    const { key, value } = operation;
-    if (decidedKeys.has(key) || state.agreedValues.has(key)) continue;
+    if (operation.key !== key) continue;
 
     // If a write has failed, or has lost a conflict everywhere, an earlier one still gives the key its value.
     const status = statusOf(state, write.op);
     const copy = status === 'ok' ? findCommonCopy(state, write) : undefined;
     if (status === 'fail' || copy === 'superseded') continue;
 
-    decidedKeys.add(key);
-    if (copy === 'visible' && isOverwrite(operation) && isStatableValue(value))
-      state.agreedValues.set(key, { value, since: n });
+    const { value } = operation;
+    return copy === 'visible' && isOverwrite(operation) && isStatableValue(value) ? value : undefined;
   }
+  return undefined;
 }
 
 /** What each replica has of the write, if they all have the same. */

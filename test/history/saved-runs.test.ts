@@ -177,6 +177,10 @@ it.each([
   ['use async; set x 1; partition c; ana: set x 2; ana: read x@c', 'read-your-writes'],
   ['use async; set x 1; delete x; partition c; ana: set x 2; ana: read x@c', 'read-your-writes'],
   ['use async; set x on; partition c; ana: set x off; bo: read x@b; bo: read x@c', 'monotonic-reads'],
+  [
+    `use async; set x 1; ${Array.from({ length: 40 }, (_, i) => `set k${i} 1`).join('; ')}; partition c; ana: set x 2; ana: read x@c`,
+    'read-your-writes',
+  ],
   ['use couchdb a b; ben@b: set seat ben; ana@a: set seat ana', 'linearizable'],
   ['use couchdb a b; set x 1; replicate a b; bo@b: read x; set x 2; bo@b: delete x', 'linearizable'],
 ])('finds in every saved form that %s violates %s', (line, model) => {
