@@ -29,7 +29,9 @@ export function describeRegisterViolation(
     return describeMissingAppend(witness, reads) ?? describeNoValidOrder(witness);
   const initial = formatColumnValue(columns, columns.key[rows[0]], NO_VALUE);
   for (const read of reads) {
-    const reason = describeThinAirRead(read, writes) ?? describeStaleRead(read, writes, initial);
+    // In a simulated run, a `cas` may have been typed as a `set`, which does not look like a read.
+    const verb = read.effect === 'cas' && isSimulatedRun(columns) ? 'succeeded by finding' : 'read';
+    const reason = describeThinAirRead(read, writes) ?? describeStaleRead(read, verb, writes, initial);
     if (reason !== undefined) return reason;
   }
   for (const read of reads) {
@@ -92,7 +94,12 @@ function describeThinAirRead(read: Operation, writes: readonly Operation[]): str
  * Describes a read whose value was overwritten: another write began after all writes of the value
  * had ended, and ended before the read began.
  */
-function describeStaleRead(read: Operation, writes: readonly Operation[], initial: string | null): string | undefined {
+function describeStaleRead(
+  read: Operation,
+  verb: string,
+  writes: readonly Operation[],
+  initial: string | null,
+): string | undefined {
   const value = observedValue(read);
   const sources = writes.filter((write) => write !== read && write.value === value);
   const lastEnd = sources.reduce((last, write) => Math.max(last, write.returnRank), Number.NEGATIVE_INFINITY);
@@ -107,7 +114,6 @@ function describeStaleRead(read: Operation, writes: readonly Operation[], initia
   if (overwrite === undefined) return undefined;
   const written = overwrite.value ?? initial;
   const action = written === null ? 'had deleted it' : `had written ${formatValue(written)}`;
-  const verb = read.effect === 'cas' ? 'succeeded by finding' : 'read';
   return `#${read.id} ${verb} ${formatValue(value ?? initial)} although #${overwrite.id} ${action} before #${read.id} began`;
 }
 
