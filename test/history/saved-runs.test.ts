@@ -201,7 +201,8 @@ describe('a saved run with a setup', () => {
   });
 
   it.each([[true], [{}], [['1', '2']]])('is refused with its line if an agreed value is %j', (agreed) => {
-    expect(() => judge(withAgreed(agreed))).toThrow(/history:2.*"agreed" is not a value/);
+    const refusal = { line: 2, message: expect.stringContaining('"agreed" is not a value') };
+    expect(() => judge(withAgreed(agreed))).toThrow(expect.objectContaining(refusal));
   });
 });
 
