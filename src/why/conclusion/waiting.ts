@@ -120,7 +120,10 @@ const CONNECTION_FAILURES: Readonly<Partial<Record<CloseReason, string>>> = {
 /** For a connection whose failure ended the operation: "a refused the connection, because it was down after …". */
 function describeBrokenConnection(run: IndexedRun, broken: BrokenConnection | undefined): readonly Clause[] {
   if (broken === undefined || !broken.isFinal || broken.client === broken.server) return [];
-  const template = CONNECTION_FAILURES[broken.reason];
+  // A transaction has its connection already, so a server that is down cannot refuse it.
+  const wasEstablished = run.context.inTransaction === true && run.context.outcome?.status === 'unknown';
+  const reason = broken.reason === 'refused' && wasEstablished ? 'reset' : broken.reason;
+  const template = CONNECTION_FAILURES[reason];
   if (template === undefined) return [];
 
   const failure = clause(template, { server: broken.server });
@@ -128,7 +131,7 @@ function describeBrokenConnection(run: IndexedRun, broken: BrokenConnection | un
   const [cause] = groupObstacles(run, outage === undefined ? [] : [outage]);
   if (cause === undefined) return [failure];
 
-  const subject = broken.reason === 'refused' ? 'it' : '{nodes:nodes}';
+  const subject = reason === 'refused' ? 'it' : '{nodes:nodes}';
   return [clause(`{failure:clause}, because ${subject} {predicate:clause}`, { failure, ...cause })];
 }
 
