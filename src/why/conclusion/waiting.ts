@@ -118,10 +118,13 @@ const CONNECTION_FAILURES: Readonly<Partial<Record<CloseReason, string>>> = {
 };
 
 /** For a connection whose failure ended the operation: "a refused the connection, because it was down after …". */
-function describeBrokenConnection(run: IndexedRun, broken: BrokenConnection | undefined): readonly Clause[] {
+function describeBrokenConnection(
+  { run, input }: Pick<Diagnosis, 'run' | 'input'>,
+  broken: BrokenConnection | undefined,
+): readonly Clause[] {
   if (broken === undefined || !broken.isFinal || broken.client === broken.server) return [];
   // A transaction has its connection already, so a server that is down cannot refuse it.
-  const wasEstablished = run.context.inTransaction === true && run.context.outcome?.status === 'unknown';
+  const wasEstablished = input.inTransaction === true && input.outcome?.status === 'unknown';
   const reason = broken.reason === 'refused' && wasEstablished ? 'reset' : broken.reason;
   const template = CONNECTION_FAILURES[reason];
   if (template === undefined) return [];
@@ -158,7 +161,7 @@ export function describeUnansweredWait(
 ): readonly Clause[] {
   // Any stated decision but an election is taken to say what the server needed, as in "QUORUM needs 2 replicas".
   const isNeedStated = stated.some(({ rule }) => rule?.effect !== 'elected');
-  const broken = describeBrokenConnection(run, result.broken);
+  const broken = describeBrokenConnection({ run, input }, result.broken);
   const serverWait = findInnermostWait(run, input);
   /** The server's wait, if a fault is known to have blocked it. */
   const blockedWait = serverWait !== undefined && serverWait.obstacles.length > 0 ? serverWait : undefined;
