@@ -249,7 +249,7 @@ describe('the explanation of a causal violation', () => {
       '#1 read "a", which its own process wrote only later, in #2',
     ]);
     expect(summarize(causal, r('p', 'x', 'a'), w('p', 'y', 'b'), r('q', 'y', 'b'), w('q', 'x', 'a'))[2]).toMatch(
-      /^#\d read [ab] from #\d, which itself comes causally after #\d$/,
+      /^#\d read "[ab]" from #\d, which itself comes causally after #\d$/,
     );
   });
 

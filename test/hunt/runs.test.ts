@@ -39,7 +39,10 @@ describe('a hunt run', () => {
       for (let run = 0; run < 8; run++) {
         const trial = playRandomTrial(cluster, property, run);
         const { session } = runInSession([formatUseCommand(trial.setup), ...trial.lines]);
-        expect(session.state.history.items).toEqual(trial.state.history.items);
+        // A trial does not look for agreed values.
+        expect(session.state.history.items.map(({ agreed, ...operation }) => operation)).toEqual(
+          trial.state.history.items,
+        );
         expect([...session.state.results.map.values()].map((row) => row.stale)).toEqual(
           [...trial.state.results.map.values()].map((row) => row.stale),
         );

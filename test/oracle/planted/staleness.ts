@@ -91,6 +91,6 @@ export const stalenessCheckerBugs = [
     ['delta is too small by one', 'return { min: low + 1, max: high };', 'return { min: low, max: high - 1 };'],
     ['writes are also shifted earlier', 'callUs[lastRead[c]] - deltaUs);', 'callUs[lastRead[c]]) - deltaUs;'],
     ['reads are not shifted earlier in the search', '- (op.read ? deltaUs : 0),', ','],
-    ['intervals that touch count as concurrent', 'while (times[end] === times[first]) end++;', ''],
+    ['intervals that touch count as concurrent', 'times[end] === times[first]', 'false'],
   ]),
 ];
