@@ -37,7 +37,7 @@ export interface RunResult extends ResultRow {
 
 /** A client operation or a whole transaction, in the format of `history --json`. */
 export interface ClusterOperation
-  extends Pick<ResultRow, 'n' | 'kind' | 'at' | 'return' | 'expected' | 'process' | 'agreed'> {
+  extends Pick<ResultRow, 'n' | 'kind' | 'at' | 'return' | 'expected' | 'process' | 'agreed' | 'sum'> {
   /** `unknown` also if the operation is still running. */
   readonly outcome: 'ok' | 'fail' | 'unknown';
   /** The duration in virtual milliseconds, unless the outcome is unknown. */

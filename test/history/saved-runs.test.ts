@@ -190,6 +190,14 @@ it.each([
   expect(check(edn, { models: model }).valid).toBe(false);
 });
 
+it.each([
+  ['use redis sentinel=true; add n 1; settle; partition a; add n 1@a; wait 1m; heal; wait 20s; add n 1', false],
+  ['use redis; ana: cas job none ana ttl=2s; wait 3s; bo: cas job none bo ttl=2s; read job', true],
+])('gives every JSON form of %s the verdict %s', (line, isLinearizable) => {
+  const session = openSeededSession('etcd', 1);
+  expect(expectAgreement(session, executeVerbatim(session, line)).linearizable).toBe(isLinearizable);
+});
+
 describe('a saved run with a setup', () => {
   const session = openSeededSession('async', 1);
   executeVerbatim(session, 'set x 1; partition c; ana: set x 2; ana: read x@c');

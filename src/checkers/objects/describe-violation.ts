@@ -147,7 +147,7 @@ class ViolationDescriber {
   counter(): string | undefined {
     const adds = this.withEffect(ADD);
     const [first, second] = this.withEffect(READ);
-    if (first === undefined) return undefined;
+    if (first === undefined) return this.describeWrongSum(adds);
     if (second === undefined) return this.describeOutOfBoundsRead(first, adds);
     if (adds.length > 0) return undefined;
 
@@ -158,6 +158,16 @@ class ViolationDescriber {
       `${late.id} read ${this.format(late.code)} after ${early.id} had read ${this.format(early.code)}, but no ` +
       `operation had ${hasDecreased ? 'decremented' : 'incremented'} the counter`
     );
+  }
+
+  /** Describes a last increment that overlaps no other, and returned a sum that they do not add up to. */
+  private describeWrongSum(adds: readonly WitnessRow[]): string | undefined {
+    const last = adds.at(-1);
+    if (last === undefined || adds.some((op) => op !== last && op.ret > last.call)) return undefined;
+    const total = adds.reduce((sum, op) => sum + this.amountOf(op), 0);
+    const returned = this.columns.dictionary.text(this.columns.expected[last.row]);
+    if (returned === null || parseInteger(returned) === total) return undefined;
+    return `${last.id} returned ${returned}, but with the increments completed before it began, the sum is ${total}`;
   }
 
   /** Describes a counter read outside the range that the updates before and during it allow. */

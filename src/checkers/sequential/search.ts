@@ -1,4 +1,5 @@
-import { CAS, DEQUEUE } from '../../history/columns.ts';
+import { ADD, CAS, DEQUEUE } from '../../history/columns.ts';
+import { NO_VALUE } from '../../history/value-dictionary.ts';
 import type { CheckProgress } from '../model.ts';
 import { SequenceInterner } from '../objects/search/sequence-interner.ts';
 import { SetInterner } from '../objects/search/set-interner.ts';
@@ -175,9 +176,10 @@ class SequentialSearch {
 
   /** True for an update that is legal only in certain states. */
   private isConditional(i: number): boolean {
-    const target = this.problem.objects[this.problem.object[i]];
-    const effect = target?.operations.effect[this.problem.local[i]];
-    return effect === CAS || effect === DEQUEUE;
+    const { effect, expected } = this.problem.objects[this.problem.object[i]].operations;
+    const n = this.problem.local[i];
+    const hasReturnedSum = effect[n] === ADD && expected[n] !== NO_VALUE;
+    return effect[n] === CAS || effect[n] === DEQUEUE || hasReturnedSum;
   }
 
   private stepOf(i: number): number {

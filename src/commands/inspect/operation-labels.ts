@@ -36,6 +36,7 @@ export function formatOperationResult(
   maxColumns?: number,
   format: ValueFormatter = displayValue,
 ): string {
+  if (op.returnedSum !== undefined) return `→ ${op.returnedSum}`;
   const returnsValue = ['read', 'dequeue', 'acquire', 'generate'].includes(op.effect);
   if (!returnsValue || op.status !== 'ok' || (op.effect === 'acquire' && op.value === null)) return '';
   return format(op.value, maxColumns);

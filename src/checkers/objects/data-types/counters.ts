@@ -1,5 +1,5 @@
 import { ADD, READ } from '../../../history/columns.ts';
-import { unquoteText } from '../../../history/value-dictionary.ts';
+import { NO_VALUE, unquoteText } from '../../../history/value-dictionary.ts';
 import {
   invalidResult,
   type LinearizabilityResult,
@@ -34,6 +34,9 @@ export function counterAmountsOf({ count, effect, value, texts }: ObjectOperatio
   return { amount, inexactOp };
 }
 
+/** True if an increment returned the new sum. The increments then do not commute. */
+export const hasReturnedSums = ({ expected }: ObjectOperations): boolean => expected.some((code) => code !== NO_VALUE);
+
 /** 1 if the counter has no decrements, -1 if it has decrements but no increments, and 0 if it has both. */
 export function counterDirection({ count, effect }: ObjectOperations, amount: Float64Array): 1 | -1 | 0 {
   let hasIncrements = false;
@@ -67,7 +70,7 @@ export function checkCounter(
   wantOrder: boolean,
 ): LinearizabilityResult | undefined {
   const violation = findNonMonotonicReads(history, amount) ?? findOutOfBoundsRead(history, amount);
-  if (violation !== undefined) return violation;
+  if (violation !== undefined || hasReturnedSums(history)) return violation;
   const growth = asUnarySequence(history, amount);
   return growth === undefined ? undefined : checkAppendOnly(history, growth, wantOrder);
 }

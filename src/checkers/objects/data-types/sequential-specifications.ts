@@ -8,7 +8,7 @@ import type { SequenceInterner } from '../search/sequence-interner.ts';
 import { SetInterner } from '../search/set-interner.ts';
 import { SuffixSubsetSums } from '../search/subset-sums.ts';
 import { ILLEGAL_STEP, type ObjectModel } from '../sequential-specification.ts';
-import { type CounterAmounts, counterDirection } from './counters.ts';
+import { type CounterAmounts, counterDirection, hasReturnedSums, parseInteger } from './counters.ts';
 import { ElementInterner } from './element-interner.ts';
 import { isNewerToken, tokensMatch } from './locks.ts';
 import { elementsRead } from './sets.ts';
@@ -61,7 +61,7 @@ class SumInterner {
 
 /**
  * The sequential model of a counter. Increments commute, so the search takes only those that add up
- * to the next read. `slack` adds pruning based on real time.
+ * to the next read, unless some returned their sums. `slack` adds pruning based on real time.
  */
 export function createCounterModel(
   operations: ObjectOperations,
@@ -69,12 +69,17 @@ export function createCounterModel(
   memory: SearchMemory,
   slack?: CounterSlack,
 ): ObjectModel {
-  const { count, effect } = operations;
+  const { count, effect, expected, texts } = operations;
+  const returned = Array.from(expected, (code) =>
+    code === NO_VALUE ? undefined : parseInteger(texts.text(code) ?? ''),
+  );
   const sums = new SumInterner(memory);
   sums.intern(0);
   const kinds = new Interner<number>();
   const readOnly = Uint8Array.from(effect, (opType) => (opType === READ ? 1 : 0));
-  const kind = Int32Array.from(effect, (opType, i) => (opType === READ ? uniqueKind(i) : kinds.intern(amount[i])));
+  const kind = Int32Array.from(effect, (opType, i) =>
+    opType === READ || returned[i] !== undefined ? uniqueKind(i) : kinds.intern(amount[i]),
+  );
 
   // If the counter moves in only one direction, it must not pass the result of a remaining read. The reads are sorted
   // in that direction, and `nearestAt` is the position of the first remaining one.
@@ -88,14 +93,14 @@ export function createCounterModel(
   const taken = new Uint8Array(count);
   let nearestAt = 0;
 
-  const subsetSums = new SuffixSubsetSums(amount);
-  return {
+  const model: ObjectModel = {
     readOnly,
     kind,
     step(state, i) {
       const sum = sums.sumOf(state);
       if (readOnly[i] === 1) return amount[i] === sum ? state : ILLEGAL_STEP;
       const after = sum + amount[i];
+      if (after !== (returned[i] ?? after)) return ILLEGAL_STEP;
       const nearest = reads[nearestAt];
       if (sign !== 0 && nearest !== undefined && sign * after > sign * amount[nearest]) return ILLEGAL_STEP;
       return slack?.allows(i) === false ? ILLEGAL_STEP : sums.intern(after);
@@ -111,6 +116,12 @@ export function createCounterModel(
       taken[i] = 0;
       nearestAt = Math.min(nearestAt, position[i]);
     },
+  };
+  if (hasReturnedSums(operations)) return model;
+
+  const subsetSums = new SuffixSubsetSums(amount);
+  return {
+    ...model,
     // A goal is the read that the search wants to satisfy next. An update can lead to it if the later candidates have a
     // subset that makes up the rest of the difference.
     goals: {
