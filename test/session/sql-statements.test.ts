@@ -134,4 +134,9 @@ describe.each(SQL_SYSTEMS)('a locking clause that is not simulated on $name', ({
     const parsed = run(name, 'set x 1; begin').parse(`SELECT v FROM kv WHERE k = 'x' ${clause}`);
     expect(isProblem(parsed) && parsed.what).toBe(`${clause} is not simulated`);
   });
+
+  it('shows how to write FOR UPDATE as an option of read', () => {
+    const parsed = run(name, 'set x 1; begin').parse('read x for update');
+    expect(isProblem(parsed) && parsed.remedy).toBe('write an option with "=": for=update');
+  });
 });
