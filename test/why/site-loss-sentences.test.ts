@@ -151,6 +151,16 @@ it('does not put a slow repair down to a connection that had long recovered', ()
   expect(why(script)).not.toContain('still recovering');
 });
 
+it.each(['mongodb', 'kafka', 'redis sentinel=true'])(
+  'blames distance, and not a partition that ended long ago, on %s',
+  (system) => {
+    const answer = why(`${system} net="a | b c"; partition a; wait 1m; heal; wait 10m; read x`);
+    expect(answer).toMatch(
+      /^Most of the .* was spent on messages between .* had taken over as the .* after `partition a`/,
+    );
+  },
+);
+
 it('names the settings that hold up a commit, and not one that refused an earlier attempt', () => {
   const settings =
     'super_read_only=ON rpl_semi_sync_source_enabled=ON rpl_semi_sync_source_wait_for_replica_count=2 rpl_semi_sync_source_timeout=1d';

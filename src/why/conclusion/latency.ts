@@ -152,7 +152,7 @@ function withLocalWait(run: IndexedRun, op: OpId, took: Clause): Clause {
 /**
  * "most of the 301 ms was spent on messages between a and c, delayed by `delay a -> c 300ms`". Undefined if the
  * messages were not merely travelling: if a fault other than a delay held them up, or an end was slow or paused. If no
- * fault held them up, but a replay blames an earlier cut of the link, the connection "was still recovering" from it.
+ * fault held them up, but a replay blames an earlier cut whose backlog the link still had, it "was still recovering".
  */
 function describeTransit(
   run: IndexedRun,
@@ -172,8 +172,7 @@ function describeTransit(
   const earlierCut = faults
     .onLink(run.linkEndpoint(from, to, input.op), run.linkEndpoint(to, from, input.op), 0, index.lastRow)
     .findLast(({ kind, command }) => kind === 'cut' && run.context.findings?.causes.includes(command));
-  // An operator's command, such as `repair`, may be slower after a cut only because it has more to copy.
-  if (obstacle === undefined && earlierCut !== undefined && !input.facts.adminCommands.includes(input.op)) {
+  if (obstacle === undefined && earlierCut !== undefined && hasBacklog(run, link, earlierCut, first)) {
     const template =
       'the operation took {tookUs:time}: the connection between {ends:clause} was still recovering from {command:command}';
     return clause(template, { ...facts, command: earlierCut.command }, claim);
@@ -183,7 +182,7 @@ function describeTransit(
     ...claim,
     inTransit: [from, to],
   });
-  if (obstacle === undefined) return transit;
+  if (obstacle === undefined) return withMovedLeader(run, input, link, transit);
 
   const claims = describeObstacles(run, [obstacle]).flatMap(claimsOf);
   const delayed = clause(
@@ -192,6 +191,31 @@ function describeTransit(
     ...claims,
   );
   return withPhase(run, input, link, delayed);
+}
+
+/** Adds "b had taken over as the primary after `partition a`", if b is an end of the link and a replay blames that fault. */
+function withMovedLeader(
+  run: IndexedRun,
+  { facts }: OperationToExplain,
+  { from, to, row }: SegmentTotal,
+  transit: Clause,
+): Clause {
+  const period = facts.leadership.periodOf(from, row) ?? facts.leadership.periodOf(to, row);
+  const previous = period && facts.leadership.periods.findLast((each) => each.row < period.takeoverRow);
+  if (period === undefined || previous === undefined || previous.node === period.node) return transit;
+  const outage = run.faults
+    .outages(previous.node, period.node, period.takeoverRow, period.takeoverRow)
+    .find(({ command }) => run.context.findings?.causes.includes(command));
+  if (outage === undefined) return transit;
+
+  const template = '{transit:clause}. {leader:node} had taken over as the {title} after {command:command}';
+  return clause(template, { transit, leader: period.node, title: facts.leaderTitle, command: outage.command });
+}
+
+/** True if a message that was sent on the link before the cut ended had yet to arrive at row `first`. */
+function hasBacklog({ index }: IndexedRun, { from, to }: SegmentTotal, cut: Fault, first: number): boolean {
+  const sent = [...index.messagesBetween(from, to, 0, cut.endRow), ...index.messagesBetween(to, from, 0, cut.endRow)];
+  return sent.some((message) => index.deliveryOf(message) >= first);
 }
 
 /**
