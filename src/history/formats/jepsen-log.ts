@@ -22,7 +22,7 @@ const ROW = /^[\s\u200b]*(\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s*/;
  * silently.
  */
 const EVENT_LIKE: readonly RegExp[] = [
-  // Jepsen also prints its generator and its analysis, which quote operations as maps.
+  // For maps, see `OPERATION_MAP`.
   /(?<!:type\s):invoke\b/,
   // The logger's prefix, before a dash or a process.
   /jepsen\.util:?\s+(-|\d+)\s/,
@@ -31,6 +31,12 @@ const EVENT_LIKE: readonly RegExp[] = [
   // A process and a completion: `3 :ok`.
   /(^|\s)\d+\s+:(ok|fail|info)\b/,
 ];
+/** Matches part of an operation that is written as an EDN map or a JSON object. */
+const OPERATION_MAP = /:type\s+:(invoke|ok|fail|info)\b|:f\s+:|"f"\s*:/;
+/** Jepsen prints two reports, the test's settings and its analysis. Only these quote operations that are not events. */
+const REPORT_START = /Running test|:valid\?|jepsen\.core\W+\{(?!:(process|type|f|value|index|time)\s)/;
+/** A report continues on indented lines, and with a map that is not an operation. */
+const REPORT_REST = /^(\s|\{:(?!(process|type|f|value|index|time)\s))/;
 /** A line that starts with one of these is not taken as the rest of an error: it may be a row, or mark omitted rows. */
 const ROW_OR_ELLIPSIS = /^[\d:{.…]/;
 /** Matches error messages that mean a compare-and-set failed its comparison. */
@@ -43,8 +49,8 @@ export function isJepsenLog(text: string): boolean {
 
 /**
  * Parses Jepsen's run log (the format of the etcd logs in Porcupine's tests): one event per line,
- * in real-time order, without timestamps. Other lines are skipped. A failed `cas` that lists its
- * values counts as a failed comparison, and `:info` leaves an operation open.
+ * in real-time order, without timestamps. Other lines are skipped, unless they resemble events. A
+ * failed `cas` that lists its values counts as a failed comparison, and `:info` leaves an operation open.
  *
  * Also parses `history.txt`, which has no prefix and contains only events, although an error column
  * may span several lines.
@@ -57,6 +63,8 @@ export class JepsenLogParser {
   private readonly prefixed: boolean;
   /** True if the last event had an error column. */
   private inError = false;
+  /** True if the last line was part of a report. */
+  private inReport = false;
 
   constructor(cursor: ByteCursor, builder: HistoryBuilder, prefixed: boolean) {
     this.prefixed = prefixed;
@@ -105,6 +113,7 @@ export class JepsenLogParser {
   /** True if a line that is not an event is a comment, other output of the logger, or the rest of an error. */
   private maySkip(line: string): boolean {
     if (line === '' || line.startsWith(';') || isComment(line)) return true;
+    if (OPERATION_MAP.test(line) && !this.inReport) return false;
     if (EVENT_LIKE.some((pattern) => pattern.test(line))) return false;
     return this.prefixed || (this.inError && !ROW_OR_ELLIPSIS.test(line));
   }
@@ -113,6 +122,7 @@ export class JepsenLogParser {
     const { cursor, events, edn } = this;
     const match = (this.prefixed ? LINE : ROW).exec(source);
     const isCommentedOut = match !== null && !this.prefixed && /^(;|#|\/\/)/.test(match[1]);
+    this.inReport = match === null && (REPORT_START.test(source) || (this.inReport && REPORT_REST.test(source)));
     if (match === null || isCommentedOut) {
       if (this.maySkip(source.trim())) return PARSED;
       const remedy = `expected a line of the form: ${this.prefixed ? 'INFO  jepsen.util - ' : ''}PROCESS  :TYPE  :FUNCTION  VALUE`;
