@@ -46,8 +46,10 @@ export function inspect(
   ];
   const env = createDetectorEnv(machine, 'mongod', config as MongoConfig, all, nowUs);
   const hasSource = source !== NO_MACHINE && isPeerUp(env, member, source);
-  if (role === 'secondary') details.push(['sync source', hasSource ? nodeReference(source) : 'none']);
-  const unreachable = role === 'down' ? [] : all.filter(({ self }) => !isPeerUp(env, member, self));
+  // A paused process does not notice that its peers fall silent.
+  const watchesPeers = role !== 'down' && !machine.paused;
+  if (watchesPeers && role === 'secondary') details.push(['sync source', hasSource ? nodeReference(source) : 'none']);
+  const unreachable = watchesPeers ? all.filter(({ self }) => !isPeerUp(env, member, self)) : [];
   if (unreachable.length > 0)
     details.push(['not reachable/healthy', unreachable.map(({ self }) => nodeReference(self)).join(' ')]);
   for (const [key, value] of documents) details.push([`key ${key}`, String(value)]);
