@@ -19,8 +19,8 @@ export const describeNetworkOption = (): readonly Block[] => [
     ['net=lan, the default, gives every link a round trip of about 1 ms, and net=wan about 80 ms.'],
     [
       'net="a b | c" names sites, written as for partition. Links within a site are as in lan, and links between ' +
-        'sites as in wan. Nodes that are not named form one more site, but supporting nodes join the largest, ' +
-        'unless one of them is named. ' +
+        'sites as in wan. Servers that are not named form one more site. Supporting nodes that are not named ' +
+        'join that site if it exists and another supporting node is named, and otherwise the one with the most servers. ' +
         'With dc= on Cassandra, net=wan makes the data centres the sites.',
     ],
     ['net="a-c 50ms" sets the round trip of one pair. It wins over the others, as in net="a b | c, a-c 200ms".'],
