@@ -201,7 +201,7 @@ function describeTarget(state: SessionState, values: ToolTarget['values'], clien
     stagedSettings: state.stagedOptions,
     inTransaction: state.clients.get(client)?.txn !== undefined,
     values,
-    servers: listCurrentServers(state),
+    servers: state.servers,
     inspect: (name = '') => (state.nodes.includes(name) ? inspectNode(state, state.nodeId(name)) : undefined),
   };
 }

@@ -38,9 +38,11 @@ function withSpellingNotes(form: ToolForm): ToolForm {
   return { ...form, variant };
 }
 
-function checkPeerUrl({ values: { name, peerUrls = '' }, servers }: ToolTarget): Problem | undefined {
+function checkPeerUrl({ values: { name, node, peerUrls = '' }, servers, inspect }: ToolTarget): Problem | undefined {
   const [, host = ''] = PEER_URL.exec(peerUrls) ?? [];
-  if (host === name || !servers.includes(host)) return undefined;
+  // If the endpoint is down, another one may answer.
+  const members = [node, ...servers].map((server) => inspect(server)?.members).find((known) => known !== undefined);
+  if (host === name || !members?.includes(servers.indexOf(host))) return undefined;
   return new Problem(
     `that peer URL belongs to ${host}, and real etcd refuses a URL that a member has`,
     `use --peer-urls=http://${name}:2380, or remove ${host} first if ${name} replaces it`,
