@@ -1,11 +1,18 @@
 import { groupBy } from '../core/arrays.ts';
 import { isClient, type MachineId } from '../core/ids.ts';
+import { compareNumbers } from '../core/order.ts';
 import { expandNodeReferences } from '../core/references.ts';
 import { ReplicatedLog } from '../core/replicated-log.ts';
 import { formatDuration } from '../core/units.ts';
 import { assertDefined } from '../core/unreachable.ts';
 import type { Machine } from '../sim/entities.ts';
-import { LATENCIES, type LatencyRange, type Network, type NetworkFaultRule } from '../sim/network/network.ts';
+import {
+  coversLink,
+  LATENCIES,
+  type LatencyRange,
+  type Network,
+  type NetworkFaultRule,
+} from '../sim/network/network.ts';
 import type { KeyFilter, NodeState } from '../systems/index.ts';
 import type { ClientOverview, ClusterOverview, CutLink, NodeOverview } from '../view/view-model.ts';
 import { listWrites, markLostValues } from './lost-writes.ts';
@@ -339,12 +346,32 @@ function networkFaultsOf(
 ): readonly Fault[] {
   const rulesByCommand = groupBy(state.world.network.rules, ({ command }) => command);
   rulesByCommand.delete(partitionCommand);
-  return [...rulesByCommand].reverse().map(([command, rules]) => ({
-    command,
-    text: texts.get(command) ?? '',
-    blocksLinks: rules.some(isBlockingRule),
-    slowsLink: rules.flatMap((rule) => (rule.kind === 'delay' ? [state.name(rule.from), state.name(rule.to)] : [])),
-  }));
+  const faults = [...rulesByCommand].reverse().map(
+    ([command, rules]): Fault => ({
+      command,
+      text: texts.get(command) ?? '',
+      blocksLinks: rules.some(isBlockingRule),
+      slowsLink: rules.flatMap((rule) => (rule.kind === 'delay' ? [state.name(rule.from), state.name(rule.to)] : [])),
+      ...(rules.some(({ isPartlyHealed }) => isPartlyHealed) && { remainingLinks: listLinks(state, rules) }),
+    }),
+  );
+  return faults.filter(({ remainingLinks }) => remainingLinks?.length !== 0);
+}
+
+/** The links that the rules cover, as `a–b` or, in one direction only, `a→b`. */
+function listLinks(state: SessionState, rules: readonly NetworkFaultRule[]): readonly string[] {
+  const ends = new Set(
+    rules.flatMap((rule) => (rule.kind === 'partition' ? [...rule.group.keys()] : [rule.from, rule.to])),
+  );
+  const ids = [...ends].sort(compareNumbers);
+  const isCovered = (from: MachineId, to: MachineId): boolean => rules.some((rule) => coversLink(rule, from, to));
+  return ids.flatMap((from) =>
+    ids.flatMap((to) => {
+      if (!isCovered(from, to)) return [];
+      if (!isCovered(to, from)) return `${state.name(from)}→${state.name(to)}`;
+      return from < to ? `${state.name(from)}–${state.name(to)}` : [];
+    }),
+  );
 }
 
 /** The slow nodes, slow disks and wrong clocks. */

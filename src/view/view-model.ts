@@ -246,6 +246,8 @@ export interface ClusterOverview {
     readonly isClock?: boolean;
     /** For a delay, whose effect is in `slowLinks`: the ends of the link. */
     readonly slowsLink?: readonly string[];
+    /** If some of the fault's links have been healed: the others, such as `b–c`. */
+    readonly remainingLinks?: readonly string[];
   }[];
   /** Blocked links that `sides` does not imply: those within a side, and all one-way cuts. */
   readonly cutLinks?: readonly CutLink[];

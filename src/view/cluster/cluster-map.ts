@@ -64,11 +64,14 @@ export function drawClusterMap(overview: ClusterOverview, width: number): readon
     clusterHeader(overview),
     ...(processColumns(model, partition, width) ?? nodeRows(model, partition, width)),
     ...(sites.length === 0 ? [] : wrapLine(['  ', styled(formatSites(sites), 'dim')], width, 2)),
-    ...otherFaults.map(
-      ({ text, command }): Line => ['  ', styled(text, 'fault'), styled(`  command ${command}`, 'dim')],
-    ),
+    ...otherFaults.map(faultLine),
     ...clientLines(overview, width),
   ].map((line) => clipLine(line, width));
+}
+
+function faultLine({ text, command, remainingLinks }: ClusterOverview['otherFaults'][number]): Line {
+  const extent = remainingLinks === undefined ? '' : `, healed except for ${remainingLinks.join(' ')}`;
+  return ['  ', styled(text, 'fault'), styled(`  command ${command}${extent}`, 'dim')];
 }
 
 const keysOf = ({ values }: StageNode): readonly string[] =>
