@@ -2,6 +2,7 @@ import { unreachable } from '../../core/unreachable.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { SessionInternals } from '../../session/command.ts';
 import type { SessionState } from '../../session/state.ts';
+import type { Machine } from '../../sim/entities.ts';
 import type { ServerStates } from '../../systems/index.ts';
 import type { BlamedFault, NodeCondition } from '../../why/index.ts';
 import { parseCommands } from './edit-statement.ts';
@@ -31,7 +32,7 @@ export function listServerStates(state: SessionState): ServerStates {
 }
 
 /** The servers that are down, except removed ones and wiped ones that must be replaced or restored from a backup. */
-function listRestartable(state: SessionState): readonly string[] {
+export function listRestartable(state: SessionState): readonly string[] {
   const { down, wiped } = listServerStates(state);
   const excluded = state.system.diskLoss?.startFailure === undefined ? [] : wiped;
   return down.filter((name) => !excluded.includes(name) && state.world.machines[state.nodeId(name)]?.removed !== true);
@@ -39,9 +40,10 @@ function listRestartable(state: SessionState): readonly string[] {
 
 /** A bare `restart` would also start a wiped etcd member, which votes with an empty log if it reaches no peer. */
 function restartCommandFor(state: SessionState): string | undefined {
-  const hasWiped = state.world.machines.some(({ isWiped, removed }) => isWiped && !removed);
-  if (!hasWiped || state.system.diskLoss?.startFailure === undefined) return 'restart';
   const names = listRestartable(state);
+  const mustStayDown = ({ self, up, isWiped, removed }: Machine): boolean =>
+    !up && isWiped && !removed && !names.includes(state.name(self));
+  if (!state.world.machines.some(mustStayDown)) return 'restart';
   return names.length === 0 ? undefined : `restart ${names.join(' ')}`;
 }
 
