@@ -4,6 +4,7 @@ import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals } from '../../session/command.ts';
 import { observePromotions } from '../../session/promotions.ts';
 import type { SessionState } from '../../session/state.ts';
+import { replicasOf } from '../../session/write-fate.ts';
 import { parseCommands } from './edit-statement.ts';
 
 // Who leads a cluster, and which leaders an operator has replaced. Where failover is manual, as in PostgreSQL, nothing
@@ -68,6 +69,13 @@ export function listFollowers(state: SessionState, leader: MachineId): readonly 
     .filter((machine) => machine.up && machine.self !== leader)
     .filter((machine) => state.system.leaderProbe?.upstream?.(machine)?.source === leader)
     .map(({ self }) => self);
+}
+
+/** True if a running replica of the key leads, and another does not follow it. */
+export function isLeaderDisputed(state: SessionState, key: string): boolean {
+  const replicas = listRunningServers(state).filter((node) => replicasOf(state, key).includes(node));
+  const leaders = replicas.filter((node) => leaderTermOf(state, node) > 0);
+  return leaders.some((leader) => listFollowers(state, leader).length < replicas.length - 1);
 }
 
 /** Points the running replicas that follow another node at `leader`. */
