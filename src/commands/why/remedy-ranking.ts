@@ -35,6 +35,7 @@ export const isCompromise = ({ kind, caveat }: Remedy): boolean => kind === 'alt
 /** Moves the first remedy that keeps the guarantee ahead of the compromises. */
 export function leadWithGuarantee(remedies: readonly Remedy[]): readonly Remedy[] {
   const first = remedies.find((remedy) => !isCompromise(remedy));
-  if (first === undefined || !isSafe(first) || first.caveat !== undefined) return remedies;
+  if (first === undefined || !isSafe(first) || first.caveat !== undefined || first.hasRiskyStep === true)
+    return remedies;
   return [first, ...remedies.filter((remedy) => remedy !== first)];
 }
