@@ -1,13 +1,13 @@
 import type { MachineId } from '../../core/ids.ts';
 import { formatCount } from '../../core/text.ts';
 import { formatDuration, US_PER_S } from '../../core/units.ts';
-import { type ConnectedReplica, LogShipping } from '../../protocols/log-shipping/index.ts';
+import { LogShipping } from '../../protocols/log-shipping/index.ts';
 import type { CommitWaiter } from '../../protocols/log-shipping/types.ts';
 import { timerKinds } from '../../sim/program.ts';
 import type { DetectorEnv } from '../helpers.ts';
 import { shardOfNode } from './hash-slots.ts';
 import { rules } from './rules.ts';
-import type { CommandResult, RedisConfig, RedisMessage, RedisState, ReplicatedWrite } from './types.ts';
+import type { CommandResult, RedisConfig, RedisMessage, RedisState, ReplicaReport, ReplicatedWrite } from './types.ts';
 
 /** How long a replication link may be silent before it is dropped (Redis's repl-timeout). */
 const REPL_TIMEOUT_US = 60_000_000;
@@ -86,7 +86,9 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
     }
     effects.reply(op, writeResult(state, wait));
     const how = env.config.fsync === 'always' ? 'after flushing to disk' : 'from memory';
-    effects.because?.(env.size === 1 ? rules.wroteAlone : rules.wrote, { node: env.self, how });
+    const usedOldCount = state.stall !== undefined && env.config.minReplicas > 0 && env.config.maxLagUs > 0;
+    const rule = usedOldCount ? rules.wroteAfterStall : rules.wrote;
+    effects.because?.(env.size === 1 ? rules.wroteAlone : rule, { node: env.self, how });
   },
   apply({ keys, expiringKeys }, { change }) {
     if (change.value === null) keys.delete(change.key);
@@ -118,7 +120,7 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
 export function connectedReplicas(
   env: DetectorEnv<RedisConfig>,
   { replicas, initialReplicas }: RedisState,
-): readonly Pick<ConnectedReplica, 'at' | 'received' | 'lastReportUs'>[] {
+): readonly ReplicaReport[] {
   // A new cluster counts as replicating from time 0. `initialReplicas` are those whose first PSYNC has yet to arrive,
   // and they time out like any other.
   const initial = env.activeUs() < REPL_TIMEOUT_US ? initialReplicas.filter((at) => env.connected(at)) : [];

@@ -1,6 +1,6 @@
 import type { SharedMap } from '../../core/copy.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
-import type { LogShippingMessage, LogShippingState, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
+import type { ConnectedReplica, LogShippingMessage, LogShippingState, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import type { Effects, Env, Outcome } from '../../sim/process.ts';
 
 export interface RedisConfig {
@@ -143,6 +143,16 @@ export type RedisMessage =
   /** REPLCONF ACK, which a replica sends every second. */
   | { readonly kind: 'ack' };
 
+export type ReplicaReport = Pick<ConnectedReplica, 'at' | 'received' | 'lastReportUs'>;
+
+/** A time in which a server did not run, by `activeUs`: from its last `serverCron` until it resumed. */
+interface Stall {
+  readonly startUs: number;
+  readonly endUs: number;
+  /** The replicas that were connected before it. */
+  readonly replicas: readonly ReplicaReport[];
+}
+
 export interface RedisState extends LogShippingState<ReplicatedWrite> {
   readonly keys: SharedMap<string, ReplicatedWrite>;
   /** Those of `keys` that have an expiry. */
@@ -170,6 +180,10 @@ export interface RedisState extends LogShippingState<ReplicatedWrite> {
   initialReplicas: readonly MachineId[];
   /** A replica's first connection in a new cluster, which counts as established even before the master answers. */
   initialStream: OpId;
+  /** When `serverCron` last ran, by `activeUs`. */
+  lastCronUs: number;
+  /** Set in the first second after a stall, until `serverCron` counts the good replicas again. */
+  stall: Stall | undefined;
   /** This server's view of its Redis Cluster, or undefined if cluster mode is off. */
   cluster: ClusterState | undefined;
 }

@@ -2,7 +2,7 @@ import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { lookUpKey, scheduleExpiry, traceExpiry } from './expiry.ts';
 import { connectedReplicas, logShipping, NO_WAIT, redisTimers, WAIT_LEVEL_PREFIX } from './replication.ts';
 import { rules } from './rules.ts';
-import type { RedisCommand, RedisEffects, RedisEnv, RedisState, ReplicatedWrite } from './types.ts';
+import type { RedisCommand, RedisEffects, RedisEnv, RedisState, ReplicaReport, ReplicatedWrite } from './types.ts';
 
 /** Redis 7's error messages. */
 const READ_ONLY = "READONLY You can't write against a read only replica.";
@@ -75,9 +75,7 @@ function writeRejection(env: RedisEnv, state: RedisState, effects: RedisEffects)
     return READ_ONLY;
   }
   if (minReplicas === 0 || maxLagUs === 0) return undefined;
-  const good = connectedReplicas(env, state).filter(
-    ({ lastReportUs }) => env.activeUs() - lastReportUs <= maxLagUs + ROUNDING_US,
-  );
+  const good = goodReplicas(env, state);
   if (good.length >= minReplicas) return undefined;
   const unreachable = env.peers.filter((peer) => peer !== env.self && good.every(({ at }) => at !== peer));
   effects.because?.(rules.tooFewReplicas, {
@@ -88,6 +86,19 @@ function writeRejection(env: RedisEnv, state: RedisState, effects: RedisEffects)
     unreachable,
   });
   return NO_REPLICAS;
+}
+
+/**
+ * The replicas that count towards min-replicas-to-write. Redis caches their number, and counts again once a second and
+ * when one disconnects (refreshGoodSlavesCount). A master that resumes therefore goes by their lag before the stall,
+ * and runs the commands that were waiting before it notices that its replicas have left.
+ */
+function goodReplicas(env: RedisEnv, state: RedisState): readonly ReplicaReport[] {
+  const { stall } = state;
+  const countedAtUs = stall?.startUs ?? env.activeUs();
+  const wasCommandWaiting = stall !== undefined && env.activeUs() - env.messageAgeUs() <= stall.endUs;
+  const replicas = wasCommandWaiting ? stall.replicas : connectedReplicas(env, state);
+  return replicas.filter(({ lastReportUs }) => countedAtUs - lastReportUs <= env.config.maxLagUs + ROUNDING_US);
 }
 
 function newValue(
