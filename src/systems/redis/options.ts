@@ -83,7 +83,7 @@ export const options: readonly OptionSpec[] = [
     values: 'text',
     default: '180000',
     isTimeLimit: true,
-    help: 'in milliseconds; a failover of the same master is retried after twice this time',
+    help: 'in milliseconds; the limit for promoting a replica. A failover is retried after twice this time',
   },
   {
     name: 'cluster-enabled',

@@ -5,6 +5,7 @@ import { nodeReference } from '../../core/references.ts';
 import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import { rules } from './rules.ts';
 import {
+  checkServerRole,
   type MonitoredServer,
   publishHello,
   type SentinelEffects,
@@ -22,8 +23,8 @@ import {
 // - `none`: it asks the other Sentinels every second whether they agree. Once `quorum` do, counting itself (+odown), it
 //   starts an epoch.
 // - `votes`: the same question also asks for their votes. It returns to `none` if the election times out.
-// - `promotion`: having won, it sends REPLICAOF NO ONE to the best replica at one tick, and checks the result at the
-//   next.
+// - `promotion`: having won, it sends REPLICAOF NO ONE to the best replica at one tick, and checks the result at
+//   each later one. It returns to `none` after failover-timeout.
 //
 // SENTINEL FAILOVER goes straight to `promotion`. The `explain…` functions record reasons for `why`, and change no
 // state.
@@ -41,7 +42,9 @@ const REPORT_VALIDITY_US = 5 * ASK_PERIOD_US;
 /** A random delay of up to this keeps Sentinels from splitting the vote again (SENTINEL_MAX_DESYNC). */
 const MAX_DESYNC_US = 1_000_000;
 const ELECTION_TIMEOUT_US = 10_000_000;
-/** The time that the servers get to answer INFO before one is chosen, and that the chosen one gets to become master. */
+/** A replica is not promoted after 5 s without a reply. `noteSilentServers` notices that about a second late. */
+const MAX_SILENCE_US = 4_000_000;
+/** The time that the servers get to answer INFO before one is chosen, and until the first check on the chosen one. */
 const INFO_WAIT_US = [100_000, 200_000] as const;
 const PROMOTION_WAIT_US = [500_000, 1_000_000] as const;
 
@@ -123,7 +126,7 @@ function findDelayRule(env: SentinelEnv, state: SentinelState): ExplanationRule 
   // The retry delay is to blame only if nothing else would stop a failover.
   const agreeing = agreeingSentinels(env, state).length;
   const couldSucceed =
-    agreeing >= env.config.quorum && 2 * agreeing > env.size && selectBestReplica(state) !== NO_MACHINE;
+    agreeing >= env.config.quorum && 2 * agreeing > env.size && selectBestReplica(env, state) !== NO_MACHINE;
   // Until the election times out, the Sentinel that this one voted for may still be at work.
   return couldSucceed && env.monotonicUs() - state.failoverStartUs > ELECTION_TIMEOUT_US
     ? rules.retryDelayed
@@ -152,7 +155,7 @@ export function explainMissingFailover(env: SentinelEnv, state: SentinelState, e
     effects.because(rules.belowQuorum, { node, master, have: agreeing.length, need: config.quorum, unreachable });
   else if (supporters.length < majoritySize(peers.length))
     effects.because(rules.tooFewVotes, { node, need: majoritySize(peers.length), total: peers.length, unreachable });
-  else if (selectBestReplica(state) === NO_MACHINE) effects.because(rules.noCandidate, { node, unreachable });
+  else if (selectBestReplica(env, state) === NO_MACHINE) effects.because(rules.noCandidate, { node, unreachable });
 }
 
 /**
@@ -201,13 +204,13 @@ export function forceFailover(env: SentinelEnv, state: SentinelState, effects: S
     effects.reply(call, { kind: 'result', status: 'fail', error: 'INPROG Failover already in progress' });
     return;
   }
-  if (selectBestReplica(state) === NO_MACHINE) {
+  if (selectBestReplica(env, state) === NO_MACHINE) {
     effects.because?.(rules.noReplica, { node: env.self });
     effects.reply(call, { kind: 'result', status: 'fail', error: 'NOGOODSLAVE No suitable replica to promote' });
     return;
   }
   beginFailoverEpoch(env, state, effects);
-  startPromotion(state, effects);
+  startPromotion(env, state, effects);
   effects.because?.(rules.failoverForced, { node: env.self });
   effects.reply(call, { kind: 'result', status: 'ok' });
 }
@@ -259,33 +262,47 @@ export function onIsMasterDownReply(
 function countVotes(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
   if (state.votes.length < Math.max(env.config.quorum, majoritySize(env.peers.length))) return;
   effects.because?.(rules.elected, { node: env.self, epoch: state.epoch, votes: state.votes });
-  startPromotion(state, effects);
+  startPromotion(env, state, effects);
+}
+
+/** Stands for an unanswered PING. A crash is left out, because it resets the connection. */
+const isSilent = (env: SentinelEnv, server: MachineId): boolean => env.connected(server) && !env.areHealthy([server]);
+
+/** Runs with each hello. */
+export function noteSilentServers(env: SentinelEnv, { servers }: SentinelState): void {
+  for (const [server, instance] of servers)
+    instance.silentSinceUs = isSilent(env, server) ? (instance.silentSinceUs ?? env.monotonicUs()) : undefined;
+}
+
+function isResponsive(env: SentinelEnv, server: MachineId, instance: MonitoredServer): boolean {
+  const { down, disconnected, info, silentSinceUs } = instance;
+  if (down || disconnected || info === undefined) return false;
+  return silentSinceUs === undefined || env.monotonicUs() - silentSinceUs <= MAX_SILENCE_US || !isSilent(env, server);
 }
 
 /**
  * Picks the live replica with the highest offset. The smaller run id breaks ties. A former master is
  * listed as a replica too, but reports no replica offset, so it comes last (sentinelSelectSlave).
  */
-function selectBestReplica({ servers, master }: SentinelState): MachineId {
-  const alive = [...servers].filter(
-    ([server, { down, disconnected, info }]) => server !== master && !down && !disconnected && info !== undefined,
-  );
+function selectBestReplica(env: SentinelEnv, { servers, master }: SentinelState): MachineId {
+  const alive = [...servers].filter(([server, instance]) => server !== master && isResponsive(env, server, instance));
   const offsetOf = ({ info }: MonitoredServer): number => (info?.isMaster === false ? info.offset : -1);
   alive.sort(([, a], [, b]) => offsetOf(b) - offsetOf(a) || (a.info?.runId ?? 0) - (b.info?.runId ?? 0));
   return alive[0]?.[0] ?? NO_MACHINE;
 }
 
-function startPromotion(state: SentinelState, effects: SentinelEffects): void {
+function startPromotion(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
   effects.cancel(sentinelTimers.electionTimeout, 0);
   state.stage = 'promotion';
   state.chosen = NO_MACHINE;
+  state.promotion = { epoch: state.epoch, startUs: env.monotonicUs() };
   // Refresh the replicas' offsets with INFO before choosing one.
   for (const { call } of state.servers.values()) if (call !== NO_OP) effects.sendOnCall(call, { kind: 'info?' });
   effects.timer(sentinelTimers.tick, 0, ...INFO_WAIT_US);
 }
 
 function promoteBestReplica(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
-  const best = selectBestReplica(state);
+  const best = selectBestReplica(env, state);
   if (best === NO_MACHINE) {
     effects.because?.(rules.noCandidate, { node: env.self });
     abandonPromotion(env, state, effects);
@@ -307,17 +324,19 @@ function promoteBestReplica(env: SentinelEnv, state: SentinelState, effects: Sen
 }
 
 /** Another failover may start after the retry delay. One that an operator asked for must not end unnoticed. */
-function abandonPromotion({ self }: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
+function abandonPromotion(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
   state.stage = 'none';
   if (!isMasterDown(state))
-    effects.announce?.('failover', `the Sentinel on ${nodeReference(self)} gave up the failover`);
+    effects.announce?.('failover', `the Sentinel on ${nodeReference(env.self)} gave up the failover`);
+  // Roles are not checked during a failover.
+  for (const server of state.servers.keys()) checkServerRole(env, state, effects, server);
 }
 
 /** If the chosen server reports the master role, reconfigures the other replicas and notifies the Sentinels. */
 function finishPromotion(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
-  const { servers, chosen } = state;
+  const { servers, chosen, promotion } = state;
   if (servers.get(chosen)?.info?.isMaster !== true) {
-    abandonPromotion(env, state, effects);
+    if (env.monotonicUs() - promotion.startUs > env.config.failoverTimeoutUs) abandonPromotion(env, state, effects);
     return;
   }
 
@@ -325,6 +344,6 @@ function finishPromotion(env: SentinelEnv, state: SentinelState, effects: Sentin
     ([server, { call, down }]) => server !== chosen && server !== state.master && !down && call !== NO_OP,
   );
   for (const [, { call }] of others) effects.sendOnCall(call, { kind: 'replicaof', source: chosen, wasDown: false });
-  switchMaster(env, state, effects, chosen, state.epoch);
+  switchMaster(env, state, effects, chosen, promotion.epoch);
   publishHello(env, state, effects);
 }

@@ -17,6 +17,8 @@ export interface MonitoredServer {
    * have diverged.
    */
   wasDown: boolean;
+  /** Since when a partition, power loss or pause has kept the server from answering PINGs, by `monotonicUs`. */
+  silentSinceUs: number | undefined;
   /** The server's latest INFO. Undefined if none has arrived since this Sentinel restarted. */
   info: ReplicationInfo | undefined;
 }
@@ -40,6 +42,8 @@ export interface SentinelState {
   stage: 'none' | 'votes' | 'promotion';
   /** In the promotion stage: the server that was told to become master, or NO_MACHINE until one is chosen. */
   chosen: MachineId;
+  /** In the promotion stage: the epoch of this failover, and when the stage began. */
+  promotion: { readonly epoch: number; readonly startUs: number };
   /** When this Sentinel last started or voted for a failover, or -Infinity if it has not for this master. */
   failoverStartUs: number;
   /** When this Sentinel last handled a timer or another Sentinel's message, by `activeUs`. At boot, `monotonicUs`. */

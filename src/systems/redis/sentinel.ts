@@ -10,6 +10,7 @@ import {
   forceFailover,
   hasRetryDelayPassed,
   isMasterDown,
+  noteSilentServers,
   onIsMasterDownReply,
   onIsMasterDownRequest,
 } from './sentinel-failover.ts';
@@ -70,6 +71,7 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
       rivalVotes: new Map(),
       stage: 'none',
       chosen: NO_MACHINE,
+      promotion: { epoch: 0, startUs: 0 },
       failoverStartUs: Number.NEGATIVE_INFINITY,
       lastActiveUs: env.monotonicUs(),
       tiltUntilUs: 0,
@@ -90,6 +92,7 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
         disconnected: false,
         down: false,
         wasDown: false,
+        silentSinceUs: undefined,
         info: start === undefined ? undefined : known,
       });
       connectToServer(env, state, effects, server);
@@ -136,6 +139,7 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
     checkTiltCondition(env, state);
     switch (kind) {
       case sentinelTimers.hello:
+        noteSilentServers(env, state);
         publishHello(env, state, effects);
         effects.timer(sentinelTimers.hello, 0, HELLO_PERIOD_US, HELLO_PERIOD_US);
         return;

@@ -1,6 +1,11 @@
 import type { SharedMap } from '../../core/copy.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
-import type { ConnectedReplica, LogShippingMessage, LogShippingState, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
+import type {
+  ConnectedReplica,
+  LogShippingMessage,
+  LogShippingState,
+  ReplicationLogEntry,
+} from '../../protocols/log-shipping/index.ts';
 import type { Effects, Env, Outcome } from '../../sim/process.ts';
 
 export interface RedisConfig {
