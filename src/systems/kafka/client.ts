@@ -1,8 +1,9 @@
 import { isProblem, type Problem } from '../../core/problem.ts';
-import { type OwnerClientRequest, OwnerRoutingClient } from '../../protocols/owner-routing-client.ts';
+import type { OwnerClientRequest } from '../../protocols/owner-routing-client.ts';
 import type { Outcome } from '../../sim/process.ts';
 import { parseTimeoutOption } from '../helpers.ts';
 import type { AlternativeCommand, ClusterNow, OperationCall, OperationSpec } from '../system.ts';
+import { ConnectionTrackingClient } from './connections.ts';
 import { isWatermarkHeld } from './inspect.ts';
 import { errors, type KafkaConfig, type KafkaQuery, REQUEST_TIMEOUT_US } from './types.ts';
 
@@ -10,7 +11,7 @@ import { errors, type KafkaConfig, type KafkaQuery, REQUEST_TIMEOUT_US } from '.
  * The Java producer and consumer. On timeout it reports the last error, which is more informative
  * than TimeoutException. If every attempt was rejected, the operation definitely failed.
  */
-export const kafkaClient = new OwnerRoutingClient<KafkaQuery>({
+export const kafkaClient = new ConnectionTrackingClient({
   server: 'broker',
   // The connect timeout is Kafka's default socket.connection.setup.timeout.ms.
   callTimeouts: { dialUs: 10_000_000, silenceUs: REQUEST_TIMEOUT_US },
