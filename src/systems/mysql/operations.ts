@@ -75,7 +75,7 @@ export const operations: readonly OperationSpec[] = [
     wording: promoteResultWording,
     kind: 'admin',
     params: ['node'],
-    help: 'let a replica apply its relay log, then promote it to source (STOP REPLICA; RESET REPLICA ALL); the old source is not stopped',
+    help: 'promote a replica to source; the old source is not stopped. The replica first applies its relay log, unless you give relay_log=discard, which is what STOP REPLICA; RESET REPLICA ALL does',
     example: 'promote b',
     buildRequest: requestBuilder(({ options }) => ({
       kind: 'promote',
