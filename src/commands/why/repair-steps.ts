@@ -89,7 +89,10 @@ export function listReattachments(
     if (condition.kind !== 'follows' && condition.kind !== 'old leader') continue;
     if (listReplacedLeaders(session).includes(condition.leader)) continue;
     const node = state.name(condition.node);
-    const risk = condition.kind === 'old leader' ? `can lose writes that only ${node} has` : undefined;
+    const fate = state.system.keepsErrantWrites
+      ? `writes that only ${node} has stay there as errant transactions`
+      : `can lose writes that only ${node} has`;
+    const risk = condition.kind === 'old leader' ? fate : undefined;
     for (const command of reattach(session, node, state.name(condition.leader))) commands.set(command, risk);
   }
   return commands;
