@@ -5,6 +5,7 @@ import { decideSequential } from '../../src/checkers/sequential/decide.ts';
 import { sequential } from '../../src/checkers/sequential.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import type { Operation } from '../../src/history/operation.ts';
+import { cluster } from '../../src/library/index.ts';
 import { findDataType } from './helpers/data-types.ts';
 import { buildColumns, checkModel, parseOperations } from './helpers/history-notation.ts';
 import {
@@ -195,4 +196,12 @@ describe('the sequential checker', () => {
     // Other data types accept non-numeric values.
     expect(summarize('set', 'p a x apple', 'q r x [apple]')).toEqual([true, undefined, undefined]);
   });
+});
+
+it('keeps the source of every compare-and-set in a counterexample', async () => {
+  const session = await cluster();
+  session.run('use couchdb a b; ana@a: set order soup; replicate a b; ben@b: read order');
+  session.run('ben@b: set order salad; ben@b: set order pasta; ana@a: set order fish; replicate a b; replicate b a');
+  session.run('cook@a: read order; cook@a: delete order');
+  expect(session.run('check sequential').text).toMatch(/no order of #3, #6, (#7, )?#8/);
 });

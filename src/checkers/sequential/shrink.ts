@@ -43,22 +43,22 @@ export function* shrinkSequentialWitness(
   return yield* minimizeRows(rules, rows, isInvalid, budget);
 }
 
-/** Adds to a proof all writes of the values that its register reads observed. */
-function withSources(
-  { effect, key, value, expected }: HistoryColumns,
-  rows: readonly number[],
-  proof: readonly number[],
-): readonly number[] {
+/** Adds to a proof all writes of the values that its register reads observed. A `cas` among those needs its sources too. */
+function withSources(columns: HistoryColumns, rows: readonly number[], proof: readonly number[]): readonly number[] {
+  const { effect, key, value, expected } = columns;
   const observed = new Set<string>();
   for (const row of proof) {
     if (effect[row] === READ) observed.add(`${key[row]} ${value[row]}`);
     if (effect[row] === CAS) observed.add(`${key[row]} ${expected[row]}`);
   }
   const inProof = new Set(proof);
-  return rows.filter(
+  const extended = rows.filter(
     (row) =>
       inProof.has(row) || ((effect[row] === WRITE || effect[row] === CAS) && observed.has(`${key[row]} ${value[row]}`)),
   );
+  return extended.some((row) => effect[row] === CAS && !inProof.has(row))
+    ? withSources(columns, rows, extended)
+    : extended;
 }
 
 function combinedShrinkRules(columns: HistoryColumns, types: readonly DataType[]): ShrinkRules {
