@@ -61,3 +61,13 @@ it.each([
   expect(run(openSession(), `use ${script}`).stale).toBe(true);
   expect(remediesOf(script).join()).not.toContain('read x@a');
 });
+
+it.each(['wait 10ms', 'partition b c'])(
+  'takes a Redis lock from its holder only once it has expired, after %s',
+  (step) => {
+    const script = `redis; ${step}; ana: cas job none ana ttl=30s; wait 10ms; crash a; bo: cas job none bo ttl=30s`;
+    const remedies = remediesOf(script);
+    expect(remedies).toHaveLength(1);
+    expect(remedies[0]).toContain('wait 1m; bo: cas job none bo');
+  },
+);
