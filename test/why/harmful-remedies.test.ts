@@ -71,3 +71,8 @@ it.each(['wait 10ms', 'partition b c'])(
     expect(remedies[0]).toContain('wait 1m; bo: cas job none bo');
   },
 );
+
+it('does not answer a stale read with the advice to wait for another operation', () => {
+  const script = 'redis sentinel=true; set x 0; partition a; set x 1; wait 40s; set x 2 wait=1; heal; read x@b';
+  expect(remediesOf(script)).toEqual([]);
+});
