@@ -5,7 +5,7 @@ import { decideSequential } from '../../src/checkers/sequential/decide.ts';
 import { sequential } from '../../src/checkers/sequential.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import type { Operation } from '../../src/history/operation.ts';
-import { cluster } from '../../src/library/index.ts';
+import { check as checkHistory, cluster } from '../../src/library/index.ts';
 import { findDataType } from './helpers/data-types.ts';
 import { buildColumns, checkModel, parseOperations } from './helpers/history-notation.ts';
 import {
@@ -204,4 +204,13 @@ it('keeps the source of every compare-and-set in a counterexample', async () => 
   session.run('ben@b: set order salad; ben@b: set order pasta; ana@a: set order fish; replicate a b; replicate b a');
   session.run('cook@a: read order; cook@a: delete order');
   expect(session.run('check sequential').text).toMatch(/no order of #3, #6, (#7, )?#8/);
+});
+
+it('refutes a long chain of compare-and-sets', () => {
+  const length = 12_000;
+  const chain = Array.from({ length }, (_, i) => ({ process: 0, f: 'cas', expected: i, value: i + 1 }));
+  const reads = [length, length - 1].map((value) => ({ process: 1, f: 'read', value }));
+  const history = [{ process: 0, f: 'write', value: 0 }, ...chain, ...reads];
+  const timed = history.map((operation, i) => ({ ...operation, call: 2 * i, return: 2 * i + 1 }));
+  expect(checkHistory(timed, { models: 'sequential' }).valid).toBe(false);
 });

@@ -1,3 +1,4 @@
+import { groupBy } from '../../core/arrays.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import { CAS, type HistoryColumns, READ, WRITE } from '../../history/columns.ts';
 import type { DataType } from '../data-types.ts';
@@ -13,6 +14,8 @@ import { decideSequential } from './decide.ts';
 const SETUP_STEPS_PER_OPERATION = 8;
 /** A subhistory that takes longer than this to refute would not be a clear counterexample. */
 const MAX_STEPS_PER_ATTEMPT = 20_000;
+/** Each attempt to remove rows takes quadratic time in a chain of compare-and-sets. */
+const MAX_CAS_ROWS = 200;
 
 /**
  * Finds a small subset of `rows` that is still invalid, starting from the candidate `proof` if
@@ -38,27 +41,30 @@ export function* shrinkSequentialWitness(
   const rules = combinedShrinkRules(columns, types);
   const allRegisters = rows.every((row) => isRegisterType(types[columns.key[row]].name));
   const proofWithSources = withSources(columns, rows, proof);
+  const mayShrink =
+    allRegisters && proofWithSources.filter((row) => columns.effect[row] === CAS).length <= MAX_CAS_ROWS;
   if (proof.length > 0 && isInvalid(proofWithSources))
-    return allRegisters ? yield* minimizeRows(rules, proofWithSources, isInvalid, budget) : proofWithSources;
+    return mayShrink ? yield* minimizeRows(rules, proofWithSources, isInvalid, budget) : proofWithSources;
   return yield* minimizeRows(rules, rows, isInvalid, budget);
 }
 
 /** Adds to a proof all writes of the values that its register reads observed. A `cas` among those needs its sources too. */
-function withSources(columns: HistoryColumns, rows: readonly number[], proof: readonly number[]): readonly number[] {
-  const { effect, key, value, expected } = columns;
-  const observed = new Set<string>();
-  for (const row of proof) {
-    if (effect[row] === READ) observed.add(`${key[row]} ${value[row]}`);
-    if (effect[row] === CAS) observed.add(`${key[row]} ${expected[row]}`);
+function withSources(
+  { effect, key, value, expected }: HistoryColumns,
+  rows: readonly number[],
+  proof: readonly number[],
+): readonly number[] {
+  const writes = rows.filter((row) => effect[row] === WRITE || effect[row] === CAS);
+  const unusedWrites = new Map(groupBy(writes, (row) => `${key[row]} ${value[row]}`));
+  // The loop also visits the rows that it adds.
+  const needed = new Set(proof);
+  for (const row of needed) {
+    if (effect[row] !== READ && effect[row] !== CAS) continue;
+    const observed = `${key[row]} ${effect[row] === CAS ? expected[row] : value[row]}`;
+    for (const source of unusedWrites.get(observed) ?? []) needed.add(source);
+    unusedWrites.delete(observed);
   }
-  const inProof = new Set(proof);
-  const extended = rows.filter(
-    (row) =>
-      inProof.has(row) || ((effect[row] === WRITE || effect[row] === CAS) && observed.has(`${key[row]} ${value[row]}`)),
-  );
-  return extended.some((row) => effect[row] === CAS && !inProof.has(row))
-    ? withSources(columns, rows, extended)
-    : extended;
+  return rows.filter((row) => needed.has(row));
 }
 
 function combinedShrinkRules(columns: HistoryColumns, types: readonly DataType[]): ShrinkRules {
