@@ -76,3 +76,10 @@ it('does not answer a stale read with the advice to wait for another operation',
   const script = 'redis sentinel=true; set x 0; partition a; set x 1; wait 40s; set x 2 wait=1; heal; read x@b';
   expect(remediesOf(script)).toEqual([]);
 });
+
+it.each([
+  ['postgresql; set x 1; ana: begin; ana: delete x; crash a; ana: cas x none 3', 'ana: cas x none 3'],
+  ['postgresql; set x 1; settle; partition a; set x@a 2; crash a; promote b; cas x@c 1 3', 'cas x@b 1 3'],
+])('still repeats a cas that expects the current value, after %s', (script, retry) => {
+  expect(remediesOf(script).join()).toContain(retry);
+});
