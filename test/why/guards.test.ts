@@ -280,10 +280,15 @@ describe('a remedy comes with a warning', () => {
   });
 
   it('if it checks a condition in another region', () => {
+    const script = `${MREC}; crash a; bo: cas k none bo @a`;
+    expect(followAdvice(script, READ_AFTER_RECOVERY).remedies).toContainEqual(
+      expect.objectContaining({ value: 'bo', caveat: expect.stringContaining("may overwrite another's write") }),
+    );
+  });
+
+  it('or is withheld, if that region would give it a key that another client has taken', () => {
     const script = `${MREC}; ana: cas k none ana; crash a; bo: cas k none bo @a`;
-    expect(followAdvice(script, READ_AFTER_RECOVERY).remedies).toMatchObject([
-      { value: 'bo', caveat: expect.stringContaining("may overwrite another's write") },
-    ]);
+    expect(followAdvice(script, READ_AFTER_RECOVERY).remedies).toEqual([]);
   });
 
   it("if it skips Kubernetes's version check", () => {
