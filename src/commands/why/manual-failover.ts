@@ -71,11 +71,20 @@ export function listFollowers(state: SessionState, leader: MachineId): readonly 
     .map(({ self }) => self);
 }
 
+function listRunningReplicas(state: SessionState, key: string): readonly MachineId[] {
+  const replicas = replicasOf(state, key);
+  return listRunningServers(state).filter((node) => replicas.includes(node));
+}
+
+/** The running leaders of a key. */
+export function listLeadersOf(state: SessionState, key: string): readonly MachineId[] {
+  return listRunningReplicas(state, key).filter((node) => leaderTermOf(state, node) > 0);
+}
+
 /** True if a running replica of the key leads, and another does not follow it. */
 export function isLeaderDisputed(state: SessionState, key: string): boolean {
-  const replicas = listRunningServers(state).filter((node) => replicasOf(state, key).includes(node));
-  const leaders = replicas.filter((node) => leaderTermOf(state, node) > 0);
-  return leaders.some((leader) => listFollowers(state, leader).length < replicas.length - 1);
+  const otherReplicas = listRunningReplicas(state, key).length - 1;
+  return listLeadersOf(state, key).some((leader) => listFollowers(state, leader).length < otherReplicas);
 }
 
 /** Points the running replicas that follow another node at `leader`. */
