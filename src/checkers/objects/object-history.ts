@@ -16,8 +16,9 @@ export interface ObjectOperations {
   readonly process: Int32Array;
   /** The rank of each return, or `NEVER` if the outcome is unknown. Without `call`, other values carry no meaning. */
   readonly ret: Int32Array;
-  /** The expected value of each `cas` or the sum that an `add` returned, and whether a comparison is known to have failed. */
+  /** The expected value of a `cas`, or the sum that an `add` returned. */
   readonly expected: Int32Array;
+  /** 1 for a `cas` whose comparison is known to have failed. */
   readonly unequal: Uint8Array;
   /** The rank of each call. Absent for models that ignore real time. */
   readonly call?: Int32Array;

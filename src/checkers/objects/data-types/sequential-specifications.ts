@@ -100,7 +100,7 @@ export function createCounterModel(
       const sum = sums.sumOf(state);
       if (readOnly[i] === 1) return amount[i] === sum ? state : ILLEGAL_STEP;
       const after = sum + amount[i];
-      if (after !== (returned[i] ?? after)) return ILLEGAL_STEP;
+      if (returned[i] !== undefined && returned[i] !== after) return ILLEGAL_STEP;
       const nearest = reads[nearestAt];
       if (sign !== 0 && nearest !== undefined && sign * after > sign * amount[nearest]) return ILLEGAL_STEP;
       return slack?.allows(i) === false ? ILLEGAL_STEP : sums.intern(after);
