@@ -5,8 +5,9 @@ import { exportPage, openPage, type PageOptions, PHONE, waitUntilReady } from '.
 
 const FIRST_QUESTION = '#one-seat/whom-do-i-ask';
 
+// The static text has the ids that links name, so these tests keep it.
 const openBook = async (hash = '', options?: PageOptions): Promise<Page> =>
-  openPage(`${await exportPage()}${hash}`, options);
+  openPage(`${await exportPage()}${hash}`, { keepsStaticText: true, ...options });
 const title = (page: Page, name: string): Locator => page.getByRole('heading', { level: 1, name });
 const button = (page: Page, name: string): Locator => page.getByRole('button', { name, exact: true });
 const focusedText = (page: Page): Promise<string> => page.locator(':focus').innerText();

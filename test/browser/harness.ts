@@ -36,9 +36,11 @@ const PRACTICE_TIME_MS = 1_798_000_000_000;
 const pathFor = (key: string): string =>
   join(inject('exportDirectory'), createHash('sha256').update(key).digest('hex').slice(0, 16));
 
+const exportedFileOf = (args: readonly string[]): string => `${pathFor(JSON.stringify(args))}.html`;
+
 /** Runs `cap-tutor export ARGS`, unless an earlier test has, and returns the page's file URL. */
 export async function exportPage(...args: string[]): Promise<string> {
-  const file = `${pathFor(JSON.stringify(args))}.html`;
+  const file = exportedFileOf(args);
   if (!existsSync(file)) {
     const temporary = `${pathFor(randomUUID())}.html`;
     await promisify(execFile)(process.execPath, [CLI, 'export', ...args, '-o', temporary]);
@@ -71,6 +73,19 @@ export interface PageOptions extends BrowserContextOptions {
   readonly expectedErrors?: RegExp;
   /** The URL of a page in a frame, which may be requested too. */
   readonly embeds?: string;
+  /** Whether the hidden text for print stays once the page has started. By default, only the whole book loses it. */
+  readonly keepsStaticText?: boolean;
+}
+
+const isWholeBook = (url: string): boolean => url.startsWith(pathToFileURL(exportedFileOf([])).href);
+
+/**
+ * Runs in the page. Locators and audits search hidden elements too, and the whole book's text has over 10,000. They make
+ * a search by role ten times slower, and one by text sixty times.
+ */
+function removeStaticTextWhenReady(): void {
+  const observer = new MutationObserver(() => document.getElementById('static')?.replaceChildren());
+  observer.observe(document, { subtree: true, attributeFilter: ['data-ready'] });
 }
 
 /** A practice round takes its seed from the time, so this fixes the date. Timers keep running. */
@@ -88,7 +103,7 @@ export async function waitUntilReady(page: Page): Promise<void> {
  */
 export async function openPage(
   url: string,
-  { initScript, expectedErrors, embeds, ...options }: PageOptions = {},
+  { initScript, expectedErrors, embeds, keepsStaticText = !isWholeBook(url), ...options }: PageOptions = {},
 ): Promise<Page> {
   browser ??= launchChromium();
   const context = await (await browser).newContext({ viewport: DESKTOP, reducedMotion: 'reduce', ...options });
@@ -111,6 +126,7 @@ export async function openPage(
     await context.close();
     expect(faults, 'errors and network requests').toEqual([]);
   });
+  if (!keepsStaticText) await context.addInitScript(removeStaticTextWhenReady);
   if (initScript !== undefined) await context.addInitScript(initScript);
   const page = await context.newPage();
   await page.goto(url);

@@ -18,7 +18,6 @@ it.each([
       const { y, height } = await control.boundingBox();
       expect(y + height).toBeLessThan(device.viewport.height);
     }
-    await page.evaluate('document.getElementById("static").remove()');
     expect(await seriousFindings(page)).toEqual([]);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(device.viewport.width);
     await pickFromNodeMenu(page, 'a', 'Crash');
@@ -72,7 +71,6 @@ it('lets a visitor choose a system, write and read by clicking', async () => {
   await page.getByRole('slider').press('End');
   await page.getByRole('log').getByText('from a').filter({ visible: true }).waitFor();
   await page.getByRole('button', { name: 'set x 2', exact: true }).waitFor();
-  await page.evaluate('document.getElementById("static").remove()');
   expect(await seriousFindings(page)).toEqual([]);
 });
 
@@ -122,7 +120,6 @@ it.each([LAPTOP, PHONE])(
       true,
       true,
     ]);
-    await page.evaluate('document.getElementById("static").remove()');
     expect(await seriousFindings(page)).toEqual([]);
     await page.getByRole('menuitem', { name: 'Read here' }).click();
     await page.getByRole('slider').press('End');

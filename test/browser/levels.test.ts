@@ -48,7 +48,6 @@ const clippedParts = (page: Page): Promise<string[]> =>
 
 it.each([WIDE, PHONE])('solves every level by keyboard alone at $width px', { timeout: 600_000 }, async (viewport) => {
   const page = await openPage(`${await exportPage()}#levels`, { viewport });
-  await page.evaluate('document.getElementById("static").remove()');
   expect(SOLUTIONS.length).toBeGreaterThanOrEqual(12);
   for (const [i, commands] of SOLUTIONS.entries()) {
     const name = `Level ${i + 1} `;

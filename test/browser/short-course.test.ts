@@ -19,7 +19,6 @@ it('is finished by keyboard, with a reload on the way', { timeout: 300_000 }, as
     await page.locator(':is(.next-step button, .player-forward):visible').first().press('Enter');
   }
   expect(visited).toEqual(listCoursePlaces());
-  await page.evaluate('document.getElementById("static").remove()');
   expect(await seriousFindings(page)).toEqual([]);
   await page.getByRole('button', { name: 'Practise what you have read' }).press('Enter');
   await page.getByRole('banner').getByText('1 of 10').waitFor();
