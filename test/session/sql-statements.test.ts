@@ -139,4 +139,12 @@ describe.each(SQL_SYSTEMS)('a locking clause that is not simulated on $name', ({
     const parsed = run(name, 'set x 1; begin').parse('read x for update');
     expect(isProblem(parsed) && parsed.remedy).toBe('write an option with "=": for=update');
   });
+
+  it.each(['read x for share', 'read x for no key update', 'read x for update nowait'])(
+    'suggests no option that is refused, or that drops words, for `%s`',
+    (line) => {
+      const parsed = run(name, 'set x 1; begin').parse(line);
+      expect(isProblem(parsed) && parsed.remedy).toMatch(/^for example: read /);
+    },
+  );
 });
