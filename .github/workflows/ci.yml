@@ -4,6 +4,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 3 * * 1'
   workflow_dispatch:
 
 permissions:
@@ -37,21 +39,37 @@ jobs:
           cache: npm
       - run: npm ci --no-audit --no-fund
       - run: npm test
-      - run: npm run check
-        if: runner.os == 'Linux'
 
-  full:
-    if: github.event_name == 'workflow_dispatch'
+  short:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    # Ubuntu has no firefox-esr package. This image comes with Chromium, Firefox and geckodriver,
+    # and its package of WebKit's driver has the name that .ci/install-browsers uses.
+    runs-on: ubuntu-24.04
+    # At least twice what .ci/run needs on two cores.
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: '20.12'
+          cache: npm
+      - run: .ci/run
+
+  release:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     strategy:
       fail-fast: false
       matrix:
-        # Ubuntu has no firefox-esr package. This image comes with Chromium, Firefox and geckodriver,
-        # and its package of WebKit's driver has the name that .ci/install-browsers uses.
         os: [ubuntu-24.04, macos-latest, windows-latest]
         node: ['20.12', 'lts/*']
     runs-on: ${{ matrix.os }}
-    # At least twice what .ci/run needs on two cores. The other platforms run only a part of it.
+    # At least twice what .ci/run --release needs on two cores. The other platforms run only a part of it.
     timeout-minutes: 150
+    env:
+      # New seeds find old bugs. Running a failed job again keeps its seed.
+      TEST_SEED: ${{ github.run_number }}
     steps:
       - uses: actions/checkout@v6
         with:
@@ -60,12 +78,16 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
+      - name: Print the seed
+        run: echo "TEST_SEED=$TEST_SEED"
       - name: Run all tests and checks
         if: runner.os == 'Linux'
-        run: .ci/run
+        run: .ci/run --release
       # The property tests, the browser tests and the checks do not depend on the platform.
       - name: Run the tests that use files, processes and terminals
         if: runner.os != 'Linux'
+        env:
+          RELEASE_COUNTS: '1'
         run: |
           npm ci --no-audit --no-fund
           npm test -- --project process --project terminal

@@ -1,6 +1,7 @@
 import { listProjectFiles } from './project-files.ts';
 
-const PROJECT_NAMES = ['quick', 'process', 'terminal', 'random'] as const;
+/** `.ci/run` runs these, in this order. */
+export const PROJECT_NAMES = ['quick', 'process', 'terminal', 'random'] as const;
 type ProjectName = (typeof PROJECT_NAMES)[number];
 
 /**

@@ -4,8 +4,22 @@ import { parseTranscript } from '../../src/book/transcripts/transcript.ts';
 /** True for `npm run test:all`, which tries more seeds and more runs of each property. */
 export const isThoroughMode = process.env['THOROUGH'] === '1';
 
-/** 1 to 3, or 1 to 20 in thorough mode. */
-export const CONSECUTIVE_SEEDS: readonly number[] = Array.from({ length: isThoroughMode ? 20 : 3 }, (_, i) => i + 1);
+/** True for `.ci/run --release`, and in thorough mode. Otherwise, tests repeat less. */
+export const isReleaseRun = isThoroughMode || process.env['RELEASE_COUNTS'] === '1';
+
+/** Chooses a count by the kind of run. */
+export function countFor(counts: { short: number; release: number; thorough: number }): number {
+  if (isThoroughMode) return counts.thorough;
+  return isReleaseRun ? counts.release : counts.short;
+}
+
+/** Every case in a release run, and otherwise every second one. */
+export const sampleOf = <T>(cases: readonly T[]): readonly T[] => cases.filter((_, i) => isReleaseRun || i % 2 === 0);
+
+export const CONSECUTIVE_SEEDS: readonly number[] = Array.from(
+  { length: countFor({ short: 2, release: 3, thorough: 20 }) },
+  (_, i) => i + 1,
+);
 
 /**
  * Derives test seeds from the commands of a Markdown transcript or chapter. Editing its prose or
@@ -26,6 +40,10 @@ export function seedsFromCommands(text: string): readonly number[] {
 export function propertyRuns(max: number): { readonly numRuns: number } {
   return { numRuns: isThoroughMode ? max : Math.ceil(max / 4) };
 }
+
+/** Like `propertyRuns`, for the slowest tests, which get half as many runs unless this is a release run. */
+export const slowPropertyRuns = (max: number): { readonly numRuns: number } =>
+  propertyRuns(isReleaseRun ? max : max / 2);
 
 /**
  * Divides a budget of property-test runs among several cases, giving each at least `min`. In
