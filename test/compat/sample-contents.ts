@@ -4,7 +4,7 @@ import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { book } from '../tui/headless-reader.ts';
 import { releasesSince, releasesWith } from './samples.ts';
 
-// What the samples of each release since 0.3.0 contain, for ../backward-compatibility.learning.test.ts.
+// What the samples of each release since 0.3.0 contain, for the tests of learning and of stored files.
 
 /** The unfinished exercise in which a reader stopped, their last line in it, and the lines that solve it. */
 const LOST_UPDATE = {
