@@ -7,7 +7,7 @@ import { listReviewItems } from '../../src/reader/review/items.ts';
 import { nextEnterAction } from '../../src/reader/state/navigation.ts';
 import { currentInteractivePart, runStateOf, takesText } from '../../src/reader/state/reader-state.ts';
 import { render } from '../../src/view/render.ts';
-import { book, readerAt, reopen } from './headless-reader.ts';
+import { book, readerAt, reopen, SceneCache } from './headless-reader.ts';
 
 async function atQuestion(place) {
   const reader = await readerAt(place);
@@ -58,8 +58,10 @@ describe('what is hidden', () => {
 });
 
 describe.each(book.map(({ slug }) => slug))('every question of %s', (slug) => {
+  const sceneCache = new SceneCache();
+
   async function* questions() {
-    const reader = await readerAt(slug);
+    const reader = await readerAt(slug, { sceneCache });
     for (
       await reader.advanceToQuestion();
       nextEnterAction(reader.state.reading).action !== 'chapter';

@@ -3,13 +3,11 @@ import { join } from 'node:path';
 import { builtInLevels, isLevel } from '../../src/book/levels.ts';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { HeadlessPresentation } from '../../src/frontends/tui/headless-presentation.ts';
-import { hasMoreBelow } from '../../src/frontends/tui/state/scroll.ts';
 import type { TuiState } from '../../src/frontends/tui/state/tui-state.ts';
 import { buildBookClusterModel } from '../../src/reader/format/cluster-model.ts';
 import { stageSnapshot } from '../../src/reader/presentation/selectors.ts';
 import { isPresenting } from '../../src/reader/presentation/state.ts';
-import { nextEnterAction } from '../../src/reader/state/navigation.ts';
-import { currentExercise, playingRun } from '../../src/reader/state/reader-state.ts';
+import { playingRun } from '../../src/reader/state/reader-state.ts';
 import { diagramOptions, headerSnapshot } from '../../src/reader/wording/header.ts';
 import { buildStageModel, type StageModel } from '../../src/view/cluster/stage-model.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
@@ -28,8 +26,8 @@ function modelOf(state: TuiState): StageModel | undefined {
   return snapshot && build(snapshot.overview, diagramOptions(state, snapshot));
 }
 
-/** Keeps one state for each distinct picture. */
-class Album {
+/** Keeps one state for each distinct picture of a chapter. */
+export class Album {
   readonly pictures = new Map<string, HeaderPicture>();
 
   add(state: TuiState): void {
@@ -38,7 +36,7 @@ class Album {
     const place = isPresenting(state)
       ? `scene ${state.presentation.scene + 1}`
       : scenes[scene].number || scenes[scene].title;
-    if (model !== undefined) this.pictures.set(JSON.stringify(model), { place, state, model });
+    if (model !== undefined) this.pictures.set(JSON.stringify([state.chapter, model]), { place, state, model });
   }
 
   /** Adds the pictures of an animation, and the one after it. */
@@ -57,26 +55,6 @@ class Album {
       await this.watch(reader);
     }
   }
-}
-
-/** The pictures of a chapter's examples and of the solutions to its typed exercises. */
-export async function chapterPictures(number: number): Promise<readonly HeaderPicture[]> {
-  const album = new Album();
-  const reader = await readerAt(String(number));
-  const solved = new Set();
-  for (let keys = 0; keys < 2000; keys++) {
-    const action = hasMoreBelow(reader.state) ? 'more' : nextEnterAction(reader.state.reading).action;
-    if (action === 'chapter') return [...album.pictures.values()];
-    const { exercise } = currentExercise(reader.state.reading) ?? {};
-    if (action === 'exercise' && exercise?.kind === 'do' && !solved.has(exercise)) {
-      solved.add(exercise);
-      await album.type(reader, exercise.solution);
-    } else {
-      await reader.press('return');
-      await album.watch(reader);
-    }
-  }
-  throw new Error(`chapter ${number} has no end:\n${reader.screen}`);
 }
 
 /** The pictures of each level's solution and near misses. */

@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { buildScenes } from '../../src/reader/state/page-parts.ts';
 import { book, HeadlessReader } from './headless-reader.ts';
-import { readStraightThrough } from './pacing.ts';
 
 async function open(text) {
   const reader = new HeadlessReader([parseLesson(text, 'lesson.md').chapter]);
@@ -24,19 +23,6 @@ it('opens a replay before the page tells its outcome', async () => {
   await reader.press('escape');
   expect(reader.screen).toContain('was elected leader');
 });
-
-it.each(book.map(({ number }) => number))(
-  'chapter %i asks something at least every ten presses, apart from the steps of a replay',
-  async (chapter) => {
-    const runs = await readStraightThrough(chapter);
-    expect(runs.filter((run) => run.filter(({ action }) => action !== 'step').length > 10)).toEqual([]);
-    const onlyWaits = ({ action, verbs }) =>
-      action === 'run' && verbs.every((verb) => ['wait', 'settle', 'expect'].includes(verb));
-    const onlyHeading = ({ action, rows }) =>
-      action !== 'step' && rows.length > 0 && rows.every((row) => row.startsWith('#'));
-    expect(runs.flat().filter((press) => onlyWaits(press) || onlyHeading(press))).toEqual([]);
-  },
-);
 
 it('has a written hint for every scored prediction of the book', () => {
   const predictions = book

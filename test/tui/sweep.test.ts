@@ -1,6 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { timelineInteraction } from '../../src/book/exercises/timeline/interaction.ts';
 import { SceneRunner } from '../../src/reader/playback/scene-runner.ts';
+import { isReleaseRun } from '../harness/run-counts.ts';
+import { Album } from './header-pictures.ts';
+import { expectLargerWindowsShowAll } from './larger-windows.ts';
+import { onlyWaits, showsOnlyHeading } from './pacing.ts';
 import { sweep } from './sweep.ts';
 
 // Simulation takes most of the time, and gives every reader the same results.
@@ -24,18 +28,44 @@ beforeAll(() => {
 
 afterAll(() => vi.restoreAllMocks());
 
-describe.each(['full', 'short', 'cap-60'] as const)('no screen of %s breaks a rule', (course) => {
-  const readings = ['80x24', '100x30', '120x40'].flatMap((size) => [
-    [size, 'right'],
-    [size, 'wrong'],
-  ]);
-  // sweep-short-course.test.ts has this one.
-  const isQuick = ([size, answers]) => course === 'short' && size === '80x24' && answers === 'wrong';
-
-  it.each(readings.filter((reading) => !isQuick(reading)))('at %s with %s answers', async (size, answers) => {
-    const [columns, rows] = size.split('x').map(Number);
-    const { counts, violations } = await sweep(course, columns, rows, () => answers === 'right');
-    expect(violations).toEqual([]);
-    expect(counts.answers).toBeGreaterThan(10);
+describe('the whole book, read at 80x24 with right answers,', () => {
+  const album = new Album();
+  let reading: Awaited<ReturnType<typeof sweep>>;
+  beforeAll(async () => {
+    reading = await sweep('full', 80, 24, () => true, album);
   });
+
+  it('has no screen that breaks a rule', () => {
+    expect(reading.violations).toEqual([]);
+    expect(reading.counts.answers).toBeGreaterThan(10);
+  });
+
+  it('asks something at least every ten presses, apart from the steps of a replay', () => {
+    expect(reading.presses.filter((run) => run.filter(({ action }) => action !== 'step').length > 10)).toEqual([]);
+  });
+
+  it('has no press that only waits, or shows only a heading', () => {
+    expect(reading.presses.flat().filter((press) => onlyWaits(press) || showsOnlyHeading(press))).toEqual([]);
+  });
+
+  it('shows every value and note of its pictures in larger windows too', () => {
+    expectLargerWindowsShowAll([...album.pictures.values()]);
+  });
+});
+
+/** The tests above, and sweep-short-course.test.ts, have these. */
+const READ_ELSEWHERE = ['full 80x24 right', 'short 80x24 wrong'];
+const ALL_READINGS = ['full', 'short', 'cap-60']
+  .flatMap((course) => ['80x24', '100x30', '120x40'].map((size) => `${course} ${size}`))
+  .flatMap((place) => [`${place} right`, `${place} wrong`])
+  .filter((reading) => !READ_ELSEWHERE.includes(reading));
+/** With those two, each course is read by both readers, and each size at least once. */
+const SOME_READINGS = ['full 100x30 wrong', 'short 120x40 right', 'cap-60 80x24 wrong', 'cap-60 120x40 right'];
+
+it.each(isReleaseRun ? ALL_READINGS : SOME_READINGS)('no screen breaks a rule: %s', async (reading) => {
+  const [course, size, answers] = reading.split(' ');
+  const [columns, rows] = size.split('x').map(Number);
+  const { counts, violations } = await sweep(course, columns, rows, () => answers === 'right');
+  expect(violations).toEqual([]);
+  expect(counts.answers).toBeGreaterThan(10);
 });

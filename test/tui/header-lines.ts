@@ -1,11 +1,7 @@
-import { expect, it } from 'vitest';
-import { hasMoreBelow } from '../../src/frontends/tui/state/scroll.ts';
 import { renderPodCounts } from '../../src/reader/format/write-status.ts';
-import { nextEnterAction } from '../../src/reader/state/navigation.ts';
-import { currentExercise } from '../../src/reader/state/reader-state.ts';
 import { headerSnapshot, headerVerdictLine, headerWriteStatusLines } from '../../src/reader/wording/header.ts';
 import { toPlainText } from '../../src/view/block.ts';
-import { book, type HeadlessReader, readerAt } from './headless-reader.ts';
+import type { HeadlessReader } from './headless-reader.ts';
 
 const HOLDERS = 'on [\\w, ]+';
 const LOSS =
@@ -18,7 +14,8 @@ const SENTENCES = [
 ];
 const SENTENCE = new RegExp(`^(${SENTENCES.join('|')})\\.$`);
 
-function findFaults({ state, screen }: HeadlessReader): readonly string[] {
+/** The header must have whole sentences, and a verdict that does not reassure beside a lost write. */
+export function findHeaderFaults({ state, screen }: HeadlessReader): readonly string[] {
   const { snapshot } = headerSnapshot(state);
   const counts = snapshot === undefined ? [] : renderPodCounts(snapshot.overview).map(toPlainText);
   const lines = headerWriteStatusLines(state).map(toPlainText);
@@ -33,29 +30,3 @@ function findFaults({ state, screen }: HeadlessReader): readonly string[] {
       : []),
   ];
 }
-
-it.each(book.map(({ number }) => number))(
-  'has whole sentences and a short verdict in the header of chapter %i',
-  async (number) => {
-    const reader = await readerAt(String(number));
-    const { chapter } = reader.state;
-    const faults = new Set<string>();
-    const inspect = async (): Promise<void> => {
-      await reader.finishPlayback();
-      for (const fault of findFaults(reader))
-        faults.add(`${reader.state.reading.scenes[reader.state.reading.scene].number} ${fault}`);
-    };
-    const solved = new Set();
-    for (let keys = 0; reader.state.chapter === chapter; keys++) {
-      expect(keys).toBeLessThan(2000);
-      const action = hasMoreBelow(reader.state) ? 'more' : nextEnterAction(reader.state.reading).action;
-      if (action === 'chapter') break;
-      const { exercise } = currentExercise(reader.state.reading) ?? {};
-      if (action === 'exercise' && exercise?.kind === 'do' && !solved.has(exercise)) {
-        solved.add(exercise);
-        for (const { source } of exercise.solution) await reader.type(source).then(inspect);
-      } else await reader.press('return').then(inspect);
-    }
-    expect([...faults]).toEqual([]);
-  },
-);
