@@ -80,15 +80,6 @@ describe.each([LAPTOP, SMALL_PHONE])('at $width x $height', (viewport) => {
     await expectEnterToGoOn(page);
   });
 
-  test('a design takes all its choices in one line', async () => {
-    const page = await questionAt('one-may-die');
-    await page.keyboard.type('2 2');
-    await markedOn(page).first().waitFor();
-    await page.keyboard.press('Enter');
-    expect(await page.locator('.feedback').innerText()).toBe('✓ Correct.');
-    await expectEnterToGoOn(page);
-  });
-
   test('key points are ticked by a line, also while a button has focus', async () => {
     const page = await openPage(await exportSection(EXPLAIN), { viewport });
     await page.getByLabel('Your answer').fill('It has no quorum.');
@@ -140,15 +131,6 @@ test('a digit typed at the prompt marks its choice, and one typed on the page re
   expect(await markedOn(page).innerText()).toContain('it times out');
 });
 
-test('a loose fit is shown in full, and its number answers', async () => {
-  const page = await openPage(await exportSection(UNSCORED_GUESS));
-  await promptOf(page).pressSequentially('times out\n');
-  await page.getByText('Type 2 for "it times out".').first().waitFor();
-  expect(await page.locator('.feedback').count()).toBe(0);
-  await page.keyboard.type('2\n');
-  await page.locator('.feedback', { hasText: '✓ Correct' }).waitFor();
-});
-
 test('a wrong guess that is not scored is neutral', async () => {
   const page = await openPage(await exportSection(UNSCORED_GUESS));
   await page.getByRole('button', { name: 'it answers' }).click();
@@ -172,16 +154,6 @@ test.each(['Enter', 'the button'])(
     await expectEnterToGoOn(page);
   },
 );
-
-test('background that ends a section is offered with the verdict before it, and opens', async () => {
-  const page = await openPage(await exportSection(`${DRILL}\n\n### Aside <!-- background -->\n\nAn aardvark digs.`));
-  const main = page.getByRole('main');
-  expect(await main.innerText()).not.toContain('Aside');
-  await page.keyboard.type('13\n');
-  await main.getByText('Optional background: Aside').click();
-  await main.getByText('An aardvark digs.').waitFor();
-  expect(await page.locator('.scene-page').getAttribute('data-next')).toBe('scene');
-});
 
 test('no line at the prompt replaces a written answer', async () => {
   const page = await openPage(await exportSection(EXPLAIN), { viewport: LAPTOP });

@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
+import type { BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { expect, inject, onTestFinished } from 'vitest';
-import { launchChromium } from '../harness/chromium.ts';
+import { addInitScript, borrowContext, clockOf, returnContext } from './contexts.ts';
 
 const CLI = fileURLToPath(new URL('../../bin/cap-tutor.js', import.meta.url));
 
@@ -58,14 +58,6 @@ export function exportChapter(markdown: string): Promise<string> {
   return exportPage(file);
 }
 
-let browser: Promise<Browser> | undefined;
-
-export async function closeBrowser(): Promise<void> {
-  const open = browser;
-  browser = undefined;
-  await (await open)?.close();
-}
-
 export interface PageOptions extends BrowserContextOptions {
   /** Runs in the page before its own script. */
   readonly initScript?: () => void;
@@ -90,7 +82,7 @@ function removeStaticTextWhenReady(): void {
 
 /** A practice round takes its seed from the time, so this fixes the date. Timers keep running. */
 export async function seedPractice(page: Page, seed = 1): Promise<void> {
-  await page.clock.setFixedTime(PRACTICE_TIME_MS + seed);
+  await clockOf(page).setFixedTime(PRACTICE_TIME_MS + seed);
 }
 
 export async function waitUntilReady(page: Page): Promise<void> {
@@ -105,9 +97,7 @@ export async function openPage(
   url: string,
   { initScript, expectedErrors, embeds, keepsStaticText = !isWholeBook(url), ...options }: PageOptions = {},
 ): Promise<Page> {
-  browser ??= launchChromium();
-  const context = await (await browser).newContext({ viewport: DESKTOP, reducedMotion: 'reduce', ...options });
-  context.setDefaultTimeout(60_000);
+  const context = await borrowContext({ viewport: DESKTOP, reducedMotion: 'reduce', ...options });
   const faults: string[] = [];
   const isOwn = (address: string): boolean =>
     /^(blob|data):/.test(address) || [url.split('#')[0], embeds].includes(address.split('#')[0]);
@@ -123,11 +113,11 @@ export async function openPage(
     if (message.type() === 'error' && !expectedErrors?.test(message.text())) faults.push(`console: ${message.text()}`);
   });
   onTestFinished(async () => {
-    await context.close();
+    await returnContext(context);
     expect(faults, 'errors and network requests').toEqual([]);
   });
-  if (!keepsStaticText) await context.addInitScript(removeStaticTextWhenReady);
-  if (initScript !== undefined) await context.addInitScript(initScript);
+  if (!keepsStaticText) await addInitScript(context, removeStaticTextWhenReady);
+  if (initScript !== undefined) await addInitScript(context, initScript);
   const page = await context.newPage();
   await page.goto(url);
   if (options.javaScriptEnabled !== false) await waitUntilReady(page);

@@ -1,5 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
+import { isReleaseRun } from '../harness/run-counts.ts';
 import { seriousFindings } from './accessibility.ts';
 import {
   exportChapter,
@@ -46,27 +47,32 @@ const clippedParts = (page: Page): Promise<string[]> =>
     .filter((part) => part.scrollHeight > part.clientHeight + 1 || part.scrollWidth > part.clientWidth + 1)
     .map((part) => part.className || 'page')`);
 
-it.each([WIDE, PHONE])('solves every level by keyboard alone at $width px', { timeout: 600_000 }, async (viewport) => {
-  const page = await openPage(`${await exportPage()}#levels`, { viewport });
-  expect(SOLUTIONS.length).toBeGreaterThanOrEqual(12);
-  for (const [i, commands] of SOLUTIONS.entries()) {
-    const name = `Level ${i + 1} `;
-    await title(page, new RegExp(`^${name}`)).waitFor();
-    await page.locator('.cluster-node').first().waitFor();
-    expect(await page.locator('textarea:focus').count(), name).toBe(1);
-    expect.soft(await clippedParts(page), name).toEqual([]);
-    if (i === 0) expect(await seriousFindings(page), name).toEqual([]);
-    for (const command of commands) await page.keyboard.type(`${command}\n`);
-    await page.getByText('✓ Solved.').waitFor();
-    for (const part of ['.cluster-stage', '.next-step button'])
-      expect(await page.locator(part).isVisible(), name + part).toBe(true);
-    expect.soft(await clippedParts(page), `${name}solved`).toEqual([]);
-    if (i % AUDIT_EVERY === 0) expect(await seriousFindings(page), name).toEqual([]);
-    await page.keyboard.press('Enter');
-  }
-  await page.getByText('Congratulations').waitFor();
-  expect(await page.locator('.level').count()).toBe(0);
-});
+// phone.test.ts also solves every level on a phone.
+it.each(isReleaseRun ? [WIDE, PHONE] : [WIDE])(
+  'solves every level by keyboard alone at $width px',
+  { timeout: 600_000 },
+  async (viewport) => {
+    const page = await openPage(`${await exportPage()}#levels`, { viewport });
+    expect(SOLUTIONS.length).toBeGreaterThanOrEqual(12);
+    for (const [i, commands] of SOLUTIONS.entries()) {
+      const name = `Level ${i + 1} `;
+      await title(page, new RegExp(`^${name}`)).waitFor();
+      await page.locator('.cluster-node').first().waitFor();
+      expect(await page.locator('textarea:focus').count(), name).toBe(1);
+      expect.soft(await clippedParts(page), name).toEqual([]);
+      if (i === 0) expect(await seriousFindings(page), name).toEqual([]);
+      for (const command of commands) await page.keyboard.type(`${command}\n`);
+      await page.getByText('✓ Solved.').waitFor();
+      for (const part of ['.cluster-stage', '.next-step button'])
+        expect(await page.locator(part).isVisible(), name + part).toBe(true);
+      expect.soft(await clippedParts(page), `${name}solved`).toEqual([]);
+      if (i % AUDIT_EVERY === 0) expect(await seriousFindings(page), name).toEqual([]);
+      await page.keyboard.press('Enter');
+    }
+    await page.getByText('Congratulations').waitFor();
+    expect(await page.locator('.level').count()).toBe(0);
+  },
+);
 
 it.each([LAPTOP, PHONE])('plays a level from the landing page at $width px, and keeps the result', async (viewport) => {
   const page = await openPage(await exportPage(), { viewport });

@@ -1,5 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
+import { isReleaseRun } from '../harness/run-counts.ts';
 import { seriousFindings } from './accessibility.ts';
 import { exportPage, openPage } from './harness.ts';
 import { SOLUTIONS } from './level-solutions.ts';
@@ -10,6 +11,7 @@ const SIZES = [
   { width: 390, height: 664 },
   { width: 360, height: 560 },
 ];
+const TESTED_SIZES = isReleaseRun ? SIZES : SIZES.slice(1);
 const WITH_KEYBOARD = { width: 390, height: 350 };
 /** The height of a command and the first line of its answer. */
 const ANSWER_START = 45;
@@ -62,7 +64,7 @@ async function expectAnswerAboveKeyboard(page: Page, command: string): Promise<v
   await page.setViewportSize(size);
 }
 
-it.each(SIZES)(
+it.each(TESTED_SIZES)(
   'shows the goal, hints and answers of every level at $width by $height',
   { timeout: 600_000 },
   async (viewport) => {
@@ -94,15 +96,18 @@ it("keeps a level's goal in view when the window changes size after the level op
   }
 });
 
-it.each(SIZES)('keeps an exercise of the book in view above the prompt at $width by $height', async (viewport) => {
-  const page = await openPage(`${await exportPage()}#eight-left`, { viewport });
-  await expectWholeHint(page);
-  await expectInView(page.locator('.exercise-card .checklist'));
-  await expectInView(page.locator('.exercise-card .part-actions'));
-  for (const command of ['read left', 'why', 'show']) await expectAnswerAboveKeyboard(page, command);
-});
+it.each(TESTED_SIZES)(
+  'keeps an exercise of the book in view above the prompt at $width by $height',
+  async (viewport) => {
+    const page = await openPage(`${await exportPage()}#eight-left`, { viewport });
+    await expectWholeHint(page);
+    await expectInView(page.locator('.exercise-card .checklist'));
+    await expectInView(page.locator('.exercise-card .part-actions'));
+    for (const command of ['read left', 'why', 'show']) await expectAnswerAboveKeyboard(page, command);
+  },
+);
 
-it.each(SIZES)("shows a workshop's hint and answers at $width by $height", async (viewport) => {
+it.each(TESTED_SIZES)("shows a workshop's hint and answers at $width by $height", async (viewport) => {
   const page = await openPage(`${await exportPage('cap-60')}#exercise`, { viewport });
   while ((await button(page, 'Hint').count()) === 0) await page.locator('.next-step button').click();
   await expectWholeHint(page);
@@ -140,7 +145,7 @@ it("shows a question's hint that is opened at the foot of the window", async () 
   await expectInView(hint.locator('.markdown'));
 });
 
-it.each(SIZES)('unfolds earlier output, and gives a replay the room at $width by $height', async (viewport) => {
+it.each(TESTED_SIZES)('unfolds earlier output, and gives a replay the room at $width by $height', async (viewport) => {
   const page = await openPage(`${await exportPage('levels')}#2`, { viewport });
   const shown = () => page.locator('.log-command:visible').count();
   for (const command of ['partition c', 'set x fig']) await run(page, command);

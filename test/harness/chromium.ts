@@ -26,8 +26,14 @@ export function findChromium(env: NodeJS.ProcessEnv = process.env): string {
   );
 }
 
-export const launchChromium = (): Promise<Browser> =>
+export const launchChromium = (moreArgs: readonly string[] = []): Promise<Browser> =>
   chromium.launch({
     executablePath: findChromium(),
-    args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--disable-component-update'],
+    args: [
+      '--no-sandbox',
+      '--disable-gpu',
+      '--disable-background-networking',
+      '--disable-component-update',
+      ...moreArgs,
+    ],
   });
