@@ -102,7 +102,7 @@ export function findWinningShortcuts(entry) {
 const textsOf = (lines) => statementsOf(lines).map(({ text, background }) => (background ? `${text} &` : text));
 
 /** Tries the author's solutions and near misses, and their neighbours. Inputs with a rejected command are left out. */
-export function survey(entry) {
+export function survey(entry, sample = (neighbours) => neighbours) {
   const { setup, solution, also, near } = entry.exercise;
   const { session } = start(entry);
   const key = [...statementsOf(solution), ...statementsOf(setup)].find(({ verb }) => /^(set|append|cas)$/.test(verb))
@@ -126,7 +126,7 @@ export function survey(entry) {
     ...seeds.map(([origin, lines]) => ({ origin, edit: 'none', lines })),
     ...kinds.map(({ commands }) => ({ origin: 'near', edit: 'none', lines: textsOf(commands) })),
     ...seeds.flatMap(([origin, seed]) =>
-      [...listNeighbours(seed, cluster)].map(([edit, lines]) => ({ origin, edit, lines })),
+      sample([...listNeighbours(seed, cluster)]).map(([edit, lines]) => ({ origin, edit, lines })),
     ),
   ];
   return inputs

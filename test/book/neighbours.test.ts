@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
+import { sampleOf } from '../harness/run-counts.ts';
 import { FLAWS, findWinningShortcuts, survey, typedExercises } from './attempts.ts';
 
 it.each(typedExercises)('answers every attempt near those of $name', (entry) => {
-  const rows = survey(entry);
+  const rows = survey(entry, sampleOf);
   expect(rows.filter(({ isSolved }) => isSolved).length).toBeGreaterThan(1);
   expect(rows.filter(({ isSolved }) => !isSolved).length).toBeGreaterThan(1);
   const flaws = Object.entries(FLAWS).flatMap(([name, isFlawed]) =>

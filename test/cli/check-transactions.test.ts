@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { check } from '../../src/library/index.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
+import { isReleaseRun } from '../harness/run-counts.ts';
 
 const workspace = new CliWorkspace();
 afterAll(() => workspace.remove());
@@ -29,7 +30,7 @@ it.each(['postgresql', 'mysql', 'rdbms'])(
       'cas x old V',
     );
     const steps = fc.array(fc.tuple(fc.constantFrom('ana', 'ben', 'cy'), statement), { minLength: 8, maxLength: 20 });
-    const scripts = fc.sample(steps, { seed: 1, numRuns: 30 }).map((script) => {
+    const scripts = fc.sample(steps, { seed: 1, numRuns: isReleaseRun ? 30 : 8 }).map((script) => {
       const body = script.map(([client, text], i) => `${client}: ${text.replace('V', `v${i}`)}`).join('\n');
       return `use ${system}; set x old; ana: begin; ana: read x; ben: begin; ben: read y\n${body}\nana: commit; ben: commit; cy: commit; wait; check; history --json; history --edn\n`;
     });

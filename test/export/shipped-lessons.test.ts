@@ -7,6 +7,7 @@ import { loadExportInput } from '../../src/frontends/export/load-input.ts';
 import { renderSceneSvg } from '../../src/frontends/export/scene-svg.ts';
 import { memoize } from '../harness/memoize.ts';
 import { listProjectFiles } from '../harness/project-files.ts';
+import { isReleaseRun } from '../harness/run-counts.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { readProjectFile } from '../harness/transcripts.ts';
 import { parse, verifiedHandout } from './helpers.ts';
@@ -55,8 +56,11 @@ describe('the Markdown handout passes verify for shipped lessons and each of the
     await verifiedHandout([load(file)]);
   });
 
-  it.each([...chapterFiles, ...workshopFiles])('each scene of %s', async (file) => {
-    const lesson = load(file);
-    for (const scene of lesson.sections.keys()) await verifiedHandout([lesson], scene);
-  });
+  it.each([...(isReleaseRun ? chapterFiles : chapterFiles.slice(0, 1)), ...workshopFiles])(
+    'each scene of %s',
+    async (file) => {
+      const lesson = load(file);
+      for (const scene of lesson.sections.keys()) await verifiedHandout([lesson], scene);
+    },
+  );
 });

@@ -11,7 +11,7 @@ import { formatEdnHistory, formatJsonHistory } from '../../src/history/serialize
 import { historyOf } from '../../src/library/cluster.ts';
 import { check } from '../../src/library/index.ts';
 import { parseHistoryInput } from '../../src/library/input.ts';
-import { propertyRuns } from '../harness/run-counts.ts';
+import { slowPropertyRuns } from '../harness/run-counts.ts';
 import {
   anyFaultLine,
   anySeed,
@@ -146,6 +146,7 @@ function runSteps(session, steps) {
 const hasViolation = (verdicts) => Object.values(verdicts ?? {}).includes(false);
 
 it("gives a random script's saved rows its own verdict, on every system", () => {
+  const { numRuns } = slowPropertyRuns(400);
   const counts = { compared: 0, invalid: 0, expired: 0 };
   for (const system of systems) {
     const comparedBefore = counts.compared;
@@ -158,12 +159,12 @@ it("gives a random script's saved rows its own verdict, on every system", () => 
         if (hasViolation(verdicts)) counts.invalid++;
         if (session.operations().some(({ client }) => client === 'system')) counts.expired++;
       }),
-      propertyRuns(400),
+      { numRuns },
     );
-    expect(counts.compared - comparedBefore, system.name).toBeGreaterThan(30);
+    expect(counts.compared - comparedBefore, system.name).toBeGreaterThan(0.3 * numRuns);
   }
-  expect(counts.invalid).toBeGreaterThan(20);
-  expect(counts.expired).toBeGreaterThan(2);
+  expect(counts.invalid).toBeGreaterThan(0.2 * numRuns);
+  expect(counts.expired).toBeGreaterThan(0.02 * numRuns);
 });
 
 it('leaves convergence undecided in every saved form if the last reads at two nodes differ', () => {

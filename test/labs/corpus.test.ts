@@ -1,14 +1,15 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { listLabs } from '../../src/book/labs.ts';
 import { openSession } from '../../src/commands/index.ts';
+import { RANDOM_RUNS } from '../../src/labs/grading/grade.ts';
 import { registerLearnerSystem } from '../../src/systems/index.ts';
-import { isThoroughMode } from '../harness/run-counts.ts';
+import { countFor, isThoroughMode } from '../harness/run-counts.ts';
 import { executeLine } from '../harness/session-scripts.ts';
 import { grade, readCorpus } from './helpers.ts';
 import { listMutants } from './mutants.ts';
 
 /** A pass takes seconds, so outside thorough mode a right solution gets only the first runs. */
-const RUNS_OF_A_PASS = isThoroughMode ? undefined : 100;
+const RUNS_OF_A_PASS = countFor({ short: 25, release: 100, thorough: RANDOM_RUNS });
 const MAX_SCRIPT_LENGTH = 16;
 /** The bugs that need more commands. */
 const LONGER_SCRIPTS = {

@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FAULT_KINDS } from '../../src/hunt/fault-kinds.ts';
 import { runRandomTrial } from '../../src/hunt/run-trials.ts';
@@ -13,6 +14,8 @@ import { counterexampleScript, createHunt } from '../hunt/helpers.ts';
 /** Run `HUNT_RUNS=10000 npm test -- guarantees` after adding a system. */
 const RUNS = Number(process.env['HUNT_RUNS'] ?? (isThoroughMode ? 1000 : 40));
 
+const [SEED] = fc.sample(fc.noBias(fc.nat(1_000_000)), 1);
+
 /** Hunt goals for the guarantees that apply only to the final, healed and quiescent state. */
 const FINAL_STATE_GOALS: Readonly<Record<string, string>> = { convergence: 'diverged', 'no-lost-write': 'lost write' };
 
@@ -27,6 +30,7 @@ function findViolation(
   const faults = FAULT_KINDS.filter((kind) => !excepted.includes(kind));
   const hunt = createHunt(FINAL_STATE_GOALS[model] ?? `not ${model}`, `${system.name} ${options}`, {
     faults,
+    seed: SEED,
     stickyClients: requiresStickyClients === true,
   });
   let checked = 0;

@@ -13,8 +13,8 @@ import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { readProjectFile } from '../harness/transcripts.ts';
 
 /**
- * A lesson's claims must not depend on one random schedule. With seed 1 in book.test.ts and
- * workshops.test.ts, each lesson gets three seeds, or twenty in thorough mode.
+ * A lesson's claims must not depend on one random schedule. book.test.ts and workshops.test.ts
+ * have the first seed.
  */
 
 const read = (file: string): string => readProjectFile(`chapters/${file}`);

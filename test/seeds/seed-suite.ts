@@ -2,7 +2,7 @@ import '../harness/systems.ts';
 import { describe, expect, it } from 'vitest';
 import { replayTranscript } from '../../src/book/transcripts/replay.ts';
 import { openSession } from '../../src/commands/index.ts';
-import { seedsFromCommands } from '../harness/run-counts.ts';
+import { isReleaseRun, seedsFromCommands } from '../harness/run-counts.ts';
 import { listTranscripts, readProjectFile, runJobToCompletion } from '../harness/transcripts.ts';
 
 /**
@@ -30,8 +30,11 @@ async function failuresWithSeed(path: string, text: string, seed: number): Promi
 export function defineSeedTests(half: 0 | 1): void {
   describe.each([...listTranscripts(), 'README.md'].filter((_, i) => i % 2 === half))('%s', (path) => {
     const text = readProjectFile(path);
-    it.each(seedsFromCommands(text))('meets its expectations with seed %i', async (seed) => {
-      expect(await failuresWithSeed(path, stubExpensiveCommands(text), seed)).toEqual([]);
-    });
+    it.each(seedsFromCommands(text).slice(isReleaseRun ? 0 : -1))(
+      'meets its expectations with seed %i',
+      async (seed) => {
+        expect(await failuresWithSeed(path, stubExpensiveCommands(text), seed)).toEqual([]);
+      },
+    );
   });
 }

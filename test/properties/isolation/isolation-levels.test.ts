@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { propertyRuns } from '../../harness/run-counts.ts';
+import { slowPropertyRuns } from '../../harness/run-counts.ts';
 import { isSerializable, keepsLocks, obeysVisibility, SNAPSHOT_ISOLATION } from './judge.ts';
 import {
   checkSerializable,
@@ -76,7 +76,7 @@ describe('isolation levels', () => {
       ];
       if (server.waitsForReplica) situations.push('a begin while a commit waits for a replica');
       const reached = new Map(situations.map((situation) => [situation, 0]));
-      const { numRuns } = propertyRuns(maxRuns);
+      const { numRuns } = slowPropertyRuns(maxRuns);
 
       const property = fc.property(anySchedule(level.patterns), (schedule) => {
         const run = runSchedule(schedule, server, level.name);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { openSession } from '../../../src/commands/index.ts';
 import { withStaleness } from '../../../src/session/missed-writes.ts';
-import { propertyRuns } from '../../harness/run-counts.ts';
+import { slowPropertyRuns } from '../../harness/run-counts.ts';
 import { anySeed, executeVerbatim } from '../../harness/session-scripts.ts';
 
 // On one durable SQL server, statements in any order, with crashes, pauses and partitions, give no false stale read,
@@ -155,7 +155,7 @@ function listFeatures(history, results) {
 }
 
 it.each(SERVERS)('statements and faults in any order give no false verdict on $system', (server) => {
-  const { numRuns } = propertyRuns(1600);
+  const { numRuns } = slowPropertyRuns(1600);
   const seen = [];
   fc.assert(
     fc.property(anyScene(server), (scene) => void seen.push(...expectNoFalseVerdict(scene))),
@@ -286,7 +286,7 @@ function expectTrueExplanations(lines) {
 }
 
 it.each(EXPLAINED_SERVERS)('`why` says truly what a timeout has left behind on $system', (server) => {
-  const { numRuns } = propertyRuns(240);
+  const { numRuns } = slowPropertyRuns(240);
   const seen = [];
   fc.assert(
     fc.property(anyContendedScene(server), (lines) => void seen.push(...expectTrueExplanations(lines))),
@@ -318,7 +318,7 @@ it.each(EXPLAINED_SERVERS)('no lock is left standing after timeouts on $system',
         script.join('\n'),
       ).toEqual(['ok', 'ok']);
     }),
-    propertyRuns(400),
+    slowPropertyRuns(400),
   );
   expect(waitedWithoutClient).toBeGreaterThan(10);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../../harness/run-counts.ts';
 import { runToTranscript } from '../../harness/session-scripts.ts';
 import { systems } from '../../harness/systems.ts';
 import { PROPERTIES } from './properties.ts';
@@ -16,7 +17,7 @@ function reportViolations(script: string): string | undefined {
 
 describe("a learner's first experiments", () => {
   it.each(systems.map(({ name }) => name))('have every property on %s', (system) => {
-    const scripts = listScripts(system).toSorted((first, second) => first.length - second.length);
+    const scripts = sampleOf(listScripts(system).toSorted((first, second) => first.length - second.length));
     expect(scripts).not.toHaveLength(0);
     const reports = scripts.flatMap((script) => reportViolations(script) ?? []);
     if (reports.length > 0)
