@@ -1,7 +1,6 @@
 import { clientRules, clientTimers } from '../../protocols/client-library.ts';
 import { meshRules } from '../../protocols/mesh-replication.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
-import { alternativesOnOtherNodes } from '../helpers.ts';
 import type { System } from '../system.ts';
 import { copsClient } from './client.ts';
 import { describeMessage, inspect } from './inspect.ts';
@@ -43,6 +42,7 @@ export const cops: System = {
   configure: () => ({}),
   inspect,
   probeCopy,
-  alternatives: alternativesOnOtherNodes,
+  // A client that moves to another data centre loses causal consistency.
+  alternatives: () => [],
   configurations: [{ with: '', usually: 'PA/EL' }],
 };

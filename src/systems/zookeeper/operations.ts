@@ -1,7 +1,7 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clientReadTimeoutUs, type ZkConfig } from '../../protocols/zookeeper/types.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, hasNoTimeout, parseTimeoutOption, standardOperations } from '../helpers.ts';
+import { hasNoTimeout, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 
 export interface ZkRequest {
@@ -113,18 +113,13 @@ export const operations: readonly OperationSpec[] = [
   },
 ];
 
-/** Suggests the same command on other servers, unless it was sent to the fenced store. */
+/** Suggests `sync` before a read. It suggests no other server, because a client that moves can read older data. */
 export function suggestAlternatives(
   call: OperationCall,
   outcome: Outcome,
   nodes: readonly string[],
 ): readonly AlternativeCommand[] {
-  // Locks are global, so another server would give the same result.
-  if (call.verb === 'lock' || call.verb === 'unlock') return [];
   // `nodes` lists only the servers.
   const wasSentToStore = nodes[outcome.node ?? 0] === undefined;
-  if (wasSentToStore) return [];
-
-  const others = alternativesOnOtherNodes(call, outcome, nodes);
-  return call.verb === 'read' && outcome.status === 'ok' ? [{ first: { verb: 'sync' } }, ...others] : others;
+  return call.verb === 'read' && outcome.status === 'ok' && !wasSentToStore ? [{ first: { verb: 'sync' } }] : [];
 }

@@ -17,6 +17,7 @@ import { clause } from '../text/clause.ts';
 import { lastRowOfWait } from '../trace/quorum-waits.ts';
 import type { CommandToExplain } from '../types.ts';
 import { describeChangedValues, describeValues, replicasDiffer } from './cluster-state.ts';
+import { describeLockRelease } from './locks.ts';
 import { withObstacles } from './obstacles.ts';
 
 // What can be said of a wait or fault even if it has set off no decision and moved no followed write: which replicas
@@ -56,7 +57,7 @@ export function describePending(run: IndexedRun): readonly Clause[] {
   const obstacles = missingPeersOf(wait).flatMap((peer) => findObstacle(run, wait.proc, peer, period, wait.op) ?? []);
   const facts = { op: wait.op, node: wait.proc, what: clause(wait.need.what, wait.need.facts) };
   const pending = clause('{op:command} was still pending while {node:node} waited for {what:clause}', facts);
-  return [withObstacles(run, pending, [], obstacles)];
+  return [withObstacles(run, pending, [], obstacles), ...describeLockRelease(run, wait.op)];
 }
 
 /** For a write for which no server has recorded a wait: names any fault that holds up the client's own server. */

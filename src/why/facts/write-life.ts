@@ -15,6 +15,8 @@ export interface ClientWrite {
   readonly isOverwrite: boolean;
   /** The value that a compare-and-set expects, which is null for an absent key. Undefined for any other write. */
   readonly expected: string | null | undefined;
+  /** True if it gives the key a time to live. */
+  readonly hasTtl: boolean;
   /** `unknown` while it is pending. */
   readonly status: Outcome['status'];
 }

@@ -1,0 +1,66 @@
+import type { OpId } from '../../core/ids.ts';
+import { TRACE_INVOKED } from '../../sim/trace.ts';
+import { sourcesOf } from '../facts/reading.ts';
+import { findDiscardReasons } from '../facts/replication.ts';
+import { findLockHolder, findLockWait, findUnfinishedOperation } from '../facts/waits.ts';
+import type { WriteLife } from '../facts/write-life.ts';
+import type { IndexedRun } from '../indexed-run.ts';
+import { type Clause, clause } from '../text/clause.ts';
+import { formatInlineValue } from '../text/format.ts';
+import { isSlowOperation, type OperationToExplain } from '../types.ts';
+
+// Sentences about two kinds of lock: the row lock of a SQL transaction, and a key that a client takes with `cas`,
+// usually with a TTL. Neither needs a fault to surprise its user.
+
+const clientOf = ({ index }: IndexedRun, op: OpId): number =>
+  index.trace.machine(index.lastRowOfKind(op, TRACE_INVOKED));
+
+/** For a pending statement: how its wait ends, if the lock's holder is another client that is free to go on. */
+export function describeLockRelease({ whole }: IndexedRun, op: OpId): readonly Clause[] {
+  if (findLockWait(whole, op)?.isOver !== false) return [];
+  const holder = whole.context.facts.blockedOps?.get(op);
+  if (holder === undefined || holder === clientOf(whole, op)) return [];
+  if (findUnfinishedOperation(whole, holder, whole.index.lastRow) !== undefined) return [];
+  return [
+    clause("the statement continues when the lock's holder commits or rolls back, and `wait` then shows its result"),
+  ];
+}
+
+/** For a statement that timed out during its own command, while the lock's holder could not be given one. */
+export function describeForegroundWait(run: IndexedRun, input: OperationToExplain): readonly Clause[] {
+  const { op, returnUs, facts } = input;
+  const holder = findLockHolder(run, op);
+  if (holder === undefined || holder === clientOf(run, op)) return [];
+  if (returnUs === undefined || returnUs > facts.after.atUs || !isSlowOperation(input)) return [];
+  if (findUnfinishedOperation(run, holder, run.index.lastRowOfKind(op, TRACE_INVOKED)) !== undefined) return [];
+  const template =
+    'no other command could run meanwhile; with `&` after the statement, {holder:node} could have gone on';
+  return [clause(template, { holder })];
+}
+
+/** For a `cas` that found a lock taken for good, although it or an earlier write to its key asked for a TTL. */
+export function describeMissingTtl({ reading, hasTtl, facts }: OperationToExplain): readonly Clause[] {
+  const source = sourcesOf(reading).at(-1)?.write;
+  if (source === undefined || !source.isOverwrite || source.value === null || source.hasTtl) return [];
+  const isLease = hasTtl === true || facts.writes.some(({ write }) => write.key === source.key && write.hasTtl);
+  return isLease ? [clause('{op:quote} set no TTL, so that value never expires', { op: source.op })] : [];
+}
+
+/** For a write without a condition that has replaced `previous`, if that was another client's lock. */
+export function describeBrokenLock(run: IndexedRun, life: WriteLife, previous: WriteLife): readonly Clause[] {
+  const { op, value, expected, isOverwrite } = life.write;
+  const lock = previous.write;
+  // A key that was created without a TTL may be ordinary data, so only its deletion is reported.
+  const isLock = lock.hasTtl || (lock.expected === null && value === null);
+  if (!isLock || lock.value === null || expected !== undefined || !isOverwrite) return [];
+  // A node may delete an expired key just as the write arrives.
+  const isExpiredBy = (row: number): boolean => run.index.handlerOf(row) <= (life.firstEffect?.row ?? 0);
+  const hadExpired = findDiscardReasons(run, lock.op, undefined).some(isExpiredBy);
+  if (hadExpired || clientOf(run, op) === clientOf(run, lock.op)) return [];
+
+  const template =
+    '{op:quote} {verb} the value {value:value}, which another client had set with {lock:command}{expiry}';
+  const verb = value === null ? 'deleted' : 'replaced';
+  const expiry = lock.hasTtl ? ', and which had not expired' : '';
+  return [clause(template, { op, verb, value: formatInlineValue(lock.value), lock: lock.op, expiry })];
+}
