@@ -117,6 +117,9 @@ export function* replayEntries(
   return numbers;
 }
 
+export const listAddedCommands = (session: SessionInternals, branch: SessionInternals): readonly number[] =>
+  branch.path().flatMap(({ n }) => (n > session.commands ? [n] : []));
+
 /** The timeline up to the command during which operation `n` finished, or all of it if pending. */
 export function entriesUntilResult(session: SessionInternals, n: number): readonly TimelineEntry[] {
   const path = session.path();
