@@ -60,7 +60,10 @@ describe("a remedy that overwrites another client's value", () => {
     [`${sale('etcd')}; ben@c: delete seat`, 'deletes seat=ana'],
     [`${sale('postgresql')}; ben@c: delete seat`, 'deletes seat=ana'],
     ['mongodb; ana: set seat ana; crash b c; ben: set seat ben & wait 1s', 'overwrites seat=ana'],
-    ['rdbms; ana: begin; ana: set seat ana; ben: set seat ben', 'overwrites seat=ana'],
+    [
+      'postgresql synchronous_standby_names=b; partition b; ana: set seat ana; ben: set seat ben',
+      'overwrites seat=ana',
+    ],
     ['kubernetes; ana: apply web image=v1; partition cp3; ben: apply web image=v2 @cp3', 'overwrites web=1 v1'],
     ...['mysql', 'postgresql'].map((system) => [
       `${system}; cy: begin; cy: set seat cy; ana: set seat ana timeout=1s; cy: commit; settle; crash a; ben: set seat ben @a`,

@@ -28,13 +28,18 @@ it('a pending read of a replaced primary still needs only time', () => {
 describe.each(['postgresql', 'rdbms', 'mysql'])('a row lock on %s', (system) => {
   const held = `${system}; ana: begin; ana: cas k none ana`;
 
-  it.each(['cas k none bo', 'set k bo', 'add k 1', 'read k for=update'])('gives `%s` no remedy', (statement) => {
+  it.each(['cas k none bo', 'set k bo', 'add k 1'])('gives `%s` no remedy', (statement) => {
     for (const question of ['why 4 #', 'why #']) {
       const text = why(`${held}; bo: ${statement} & wait 1s; ${question}`);
       expect(text).not.toContain(REMEDY);
-      // The explanation of a wait follows only writes.
-      if (question !== 'why #' || !statement.startsWith('read')) expect(text).toContain(CONTINUES);
+      expect(text).toContain(CONTINUES);
     }
+  });
+
+  it('gives a locking read no remedy', () => {
+    const text = why(`${system}; set k 1; ana: begin; ana: set k 2; bo: read k for=update & wait 1s; why 5 #`);
+    expect(text).toContain(CONTINUES);
+    expect(text).not.toContain(REMEDY);
   });
 
   it.each([

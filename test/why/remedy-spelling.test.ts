@@ -96,7 +96,7 @@ describe('a remedy', () => {
 
   it.each([
     ['redis; partition a; set x 1 @b', 'set x 1 @a (may be lost: a is cut off)'],
-    ['cops; partition a; crash c; set x 1 @c', 'set x 1 @a (a is cut off; reads elsewhere miss it)'],
+    ['redis-active-active; partition a; crash c; set x 1 @c', 'set x 1 @a (a is cut off; reads elsewhere miss it)'],
     ['etcd; set x 1; partition c; set x 2; read x @c', 'read x @c level=serializable (returns a stale value)'],
   ])('says if its success is only apparent: %s', (script, expected) => {
     expect(suggest(script)).toContain(expected);
