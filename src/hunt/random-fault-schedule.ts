@@ -159,7 +159,7 @@ export class RandomSchedule implements FaultInjectionContext {
       return registerTemplate.replace('{key}', key).replace('{value}', () => this.nextValue());
     const filled = params.map((word) => {
       if (word === 'key') return key;
-      if (word === 'value') return this.nextValue();
+      if (word.startsWith('value')) return this.nextValue();
       // The remaining parameter is the expected value of a compare-and-set.
       return this.values.length === 0 ? 'none' : this.random.pick(this.values.slice(-RECENT_VALUES));
     });

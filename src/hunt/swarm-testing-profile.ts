@@ -49,13 +49,11 @@ export interface SwarmProfile {
 
 /** The register operations for which a hunt can generate arguments. */
 export function registerOperationsOf(system: System): readonly OperationSpec[] {
-  const known = ['key', 'value', 'expected', 'expected|none'];
+  const known = ['key', 'value', 'value|none', 'expected', 'expected|none'];
   return system.operations.filter(
-    ({ kind, params, registerTemplate, onlyCreates }) =>
+    ({ kind, params, registerTemplate }) =>
       registerTemplate !== undefined ||
-      (['write', 'read', 'delete', 'cas'].includes(kind) &&
-        onlyCreates !== true &&
-        params.every((word) => known.includes(word))),
+      (['write', 'read', 'delete', 'cas'].includes(kind) && params.every((word) => known.includes(word))),
   );
 }
 

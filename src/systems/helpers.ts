@@ -111,6 +111,18 @@ export const standardOperations = {
   remove: { verb: 'remove', kind: 'remove', params: ['key', 'value'], example: 'remove x milk' },
 } as const satisfies Record<string, Partial<OperationSpec>>;
 
+/** A `cas` that deletes its key if the new value is `none`. */
+export const casOrDelete = { ...standardOperations.cas, params: ['key', 'expected|none', 'value|none'] } as const;
+
+/** The `checkEffect` of a `ttl` option. */
+export const refuseTtlOnDeletion = ({ value }: OperationCall): Problem | undefined =>
+  value === undefined
+    ? new Problem(
+        'ttl has no effect on a cas that deletes its key',
+        'leave it out, or renew with cas KEY OLD OLD ttl=10s',
+      )
+    : undefined;
+
 /** Up to 15 digits, which a `number` holds exactly. */
 export const SAFE_INTEGER = /^[+-]?\d{1,15}$/;
 

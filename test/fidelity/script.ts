@@ -68,7 +68,7 @@ const FORMS: Record<SystemName, readonly Form[]> = {
     ['set KEY VALUE', 'timeout', 'ttl'],
     ['read KEY', 'timeout', 'level'],
     ['delete KEY', 'timeout'],
-    ['cas KEY EXPECTED VALUE', 'timeout'],
+    ['cas KEY EXPECTED NEW', 'timeout', 'ttl'],
     ['member add NAME'],
     ['member remove NODE'],
   ],
@@ -92,6 +92,7 @@ const FORMS: Record<SystemName, readonly Form[]> = {
     ['set KEY VALUE', 'timeout', 'wait'],
     ['read KEY', 'timeout'],
     ['delete KEY', 'timeout', 'wait'],
+    ['cas KEY EXPECTED NEW', 'timeout', 'wait', 'ttl'],
     ['add KEY VALUE', 'timeout', 'wait'],
     ['replicaof NODE NODE'],
     ['replicaof NODE no one'],
@@ -191,8 +192,8 @@ class ScriptParser {
         const part = parts[index]!;
         if (part === 'NODE') return isNode(word);
         if (part === 'NAME') return NODE_NAME.test(word.text) && !isNode(word);
-        // The drivers read `none` as a missing key, so they cannot compare with that text.
-        if (part === 'EXPECTED') return !(word.quoted && word.text === 'none');
+        // The drivers read `none` as a missing key, so they cannot use that text.
+        if (part === 'EXPECTED' || part === 'NEW') return !(word.quoted && word.text === 'none');
         return part === part.toUpperCase() || part === word.text;
       })
     );

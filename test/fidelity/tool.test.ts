@@ -38,10 +38,10 @@ describe('scripts for real servers', () => {
     ['use etcd; ana: crash a', 'no client'],
     ['use etcd; wait 30d', 'the limit is 10m'],
     ['use etcd; set x 1 ttl=1.5s', 'whole number of seconds'],
-    ['use etcd; cas x "none" 1', 'cas KEY EXPECTED VALUE'],
+    ['use etcd; cas x "none" 1', 'cas KEY EXPECTED NEW'],
     ['use etcd; wipe c; partition c; restart c', 'would cross the partition'],
     ['use postgres; set x 1 synchronous_commit=off', 'synchronous_commit= is not supported'],
-    ['use redis; cas x 1 2', 'cannot run "cas x 1 2"'],
+    ['use redis; failover', 'cannot run "failover"'],
   ])('refuses %j', (source, message) => {
     expect(() => parseScript(source)).toThrow(Refusal);
     expect(() => parseScript(source)).toThrow(message);

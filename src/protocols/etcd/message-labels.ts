@@ -1,4 +1,4 @@
-import { formatCount } from '../../core/text.ts';
+import { formatCount, formatValueOrNone } from '../../core/text.ts';
 import { describeRaftMessage as describeLog } from '../raft/message-labels.ts';
 import type { EtcdMessage } from './types.ts';
 
@@ -12,7 +12,7 @@ export function describeEtcdMessage(m: EtcdMessage): string {
     case 'delete':
       return `delete ${m.key}`;
     case 'cas':
-      return `cas ${m.key} ${m.expected ?? 'none'} ${m.value}`;
+      return `cas ${m.key} ${formatValueOrNone(m.expected)} ${formatValueOrNone(m.value)}`;
     case 'txn':
       return `${m.value === null ? 'delete' : 'put'} ${m.key} if unchanged`;
     case 'watch':

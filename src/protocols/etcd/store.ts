@@ -34,6 +34,7 @@ export function applyToStore(store: EtcdStore, command: EtcdWriteCommand): Apply
     case 'cas': {
       const current = store.keys.get(command.key)?.value ?? null;
       if (current !== command.expected) return 'comparison-failed';
+      if (command.value === null) return deleteKey(store, command.key);
       put(store, command.key, command.value);
       return 'changed';
     }
@@ -48,9 +49,14 @@ export function applyToStore(store: EtcdStore, command: EtcdWriteCommand): Apply
       return isStillLeased ? remove(store, command.key) : 'unchanged';
     }
     case 'delete':
-      store.leases.delete(command.key);
-      return remove(store, command.key);
+      return deleteKey(store, command.key);
   }
+}
+
+/** A client's deletion, which also detaches the key from its lease. */
+function deleteKey(store: EtcdStore, key: string): ApplyResult {
+  store.leases.delete(key);
+  return remove(store, key);
 }
 
 /** Writes or deletes the key if its field `compare` (`mod` or `version`) has the expected value. */

@@ -4,6 +4,7 @@ import { majoritySize } from '../../core/majority.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import type { ReplicatedLog } from '../../core/replicated-log.ts';
+import { formatValueOrNone } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import { recoverStore } from '../../protocols/etcd/copies.ts';
 import type { EtcdConfig, EtcdState, EtcdWriteCommand, KeyValue } from '../../protocols/etcd/types.ts';
@@ -216,7 +217,7 @@ const isInitialMember = ({ command, op }: RaftEntry): boolean =>
 function summarizeEntry(entry: RaftEntry): string {
   const command = entry.command as EtcdWriteCommand | MemberChange;
   if (command.kind === 'put') return `${command.key}=${command.value}`;
-  if (command.kind === 'cas') return `cas ${command.key}=${command.value}`;
+  if (command.kind === 'cas') return `cas ${command.key}=${formatValueOrNone(command.value)}`;
   return isInitialMember(entry) ? 'member' : formatEntry(entry);
 }
 
@@ -236,8 +237,10 @@ function formatEntry(entry: RaftEntry): string {
     case 'delete':
       return `delete ${command.key}`;
     case 'cas':
-      return `txn: if ${command.key} is ${command.expected ?? 'none'} put ${command.value}`;
+      return `txn: if ${command.key} is ${formatValueOrNone(command.expected)} ${formatChange(command.value)}`;
     case 'txn':
-      return `txn: if ${command.key} is unchanged ${command.value === null ? 'delete it' : `put ${command.value}`}`;
+      return `txn: if ${command.key} is unchanged ${formatChange(command.value)}`;
   }
 }
+
+const formatChange = (value: string | null): string => (value === null ? 'delete it' : `put ${value}`);

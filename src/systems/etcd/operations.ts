@@ -3,7 +3,7 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { etcdErrors } from '../../protocols/etcd/errors.ts';
 import type { EtcdRequest, LeasableRequest } from '../../protocols/etcd/types.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, standardOperations } from '../helpers.ts';
+import { alternativesOnOtherNodes, casOrDelete, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec, Options } from '../system.ts';
 import { clientTimeoutOf, parseTtl } from './options.ts';
 
@@ -20,7 +20,7 @@ function buildRequest(call: OperationCall): EtcdRequest | Problem {
       return { kind: 'delete', key, timeoutUs };
     case 'cas':
       return withTtl(
-        { kind: 'cas', key, expected: call.expected ?? null, value: call.value ?? '', timeoutUs },
+        { kind: 'cas', key, expected: call.expected ?? null, value: call.value ?? null, timeoutUs },
         call.options,
       );
     case 'read':
@@ -53,8 +53,8 @@ export const operations: readonly OperationSpec[] = [
   },
   { ...standardOperations.delete, help: 'remove a key (etcdctl del)', buildRequest },
   {
-    ...standardOperations.cas,
-    help: 'compare-and-set: put a value if the current one matches; none matches a missing key (etcdctl txn)',
+    ...casOrDelete,
+    help: 'compare-and-set: put a value if the current one matches (etcdctl txn); none matches a missing key, and as the new value deletes the key',
     buildRequest,
   },
 ];

@@ -3,7 +3,7 @@ import { formatDuration, parseDuration, toMs, US_PER_S } from '../../core/units.
 import { etcdErrors } from '../../protocols/etcd/errors.ts';
 import type { EtcdConfig } from '../../protocols/etcd/types.ts';
 import type { InjectedRaftBug } from '../../protocols/raft/types.ts';
-import { parseTimeoutOption } from '../helpers.ts';
+import { parseTimeoutOption, refuseTtlOnDeletion } from '../helpers.ts';
 import type { OptionSpec, Options } from '../system.ts';
 
 const OPERATIONS = ['set', 'read', 'delete', 'cas'] as const;
@@ -99,6 +99,7 @@ export const options: readonly OptionSpec[] = [
     name: 'ttl',
     on: ['set', 'cas'],
     values: 'text',
+    checkEffect: refuseTtlOnDeletion,
     help: 'attach the key to a new lease that is never renewed, such as ttl=10s; a TTL below the minimum (2 s by default) is raised to it',
   },
   {

@@ -65,7 +65,7 @@ export function scheduleExpiry(env: RedisEnv, state: RedisState, effects: RedisE
   });
 }
 
-/** Records what a GET has read. */
+/** Records what a GET or a failed comparison has read. */
 export function traceRead(env: RedisEnv, state: RedisState, effects: RedisEffects, call: OpId, key: string): void {
   if (effects.read === undefined) return;
   const stored = state.keys.get(key);
@@ -73,7 +73,7 @@ export function traceRead(env: RedisEnv, state: RedisState, effects: RedisEffect
   effects.read(call, isHidden ? { stateOf: (_version, current) => current && 'superseded' } : undefined);
 }
 
-/** Records what the key's deadline, if it has or had one, means for a GET or a SET NX. */
+/** Records what the key's deadline, if it has or had one, means for a GET or a comparison. */
 export function traceExpiry(env: RedisEnv, state: RedisState, effects: RedisEffects, call: OpId, key: string): void {
   if (effects.because === undefined) return;
   const latest = state.keys.get(key) ?? state.log.items.findLast(({ change }) => change.key === key)?.change;

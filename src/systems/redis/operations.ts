@@ -3,7 +3,13 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { parseDuration } from '../../core/units.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, hasNoTimeout, parseTimeoutOption, standardOperations } from '../helpers.ts';
+import {
+  alternativesOnOtherNodes,
+  casOrDelete,
+  hasNoTimeout,
+  parseTimeoutOption,
+  standardOperations,
+} from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import type { RedisCommand, RedisConfig } from './types.ts';
 
@@ -57,13 +63,8 @@ function directoryFor(
   return sentinel && !isDirect ? 'sentinel' : undefined;
 }
 
-function buildSetIfAbsent({ key = '', value = '', expected, options }: OperationCall): RedisCommand | Problem {
-  if (expected !== undefined)
-    return new Problem(
-      'Redis 7.0 compares a value only in a script or with WATCH, which are not simulated',
-      'cas KEY none VALUE sets a key that does not exist (SET NX); on etcd, cas compares any value',
-    );
-  const command = { kind: 'set', key, value, wait: undefined, ifAbsent: true } as const;
+function buildCas({ key = '', value, expected, options }: OperationCall): RedisCommand | Problem {
+  const command = { kind: 'set', key, value: value ?? null, wait: undefined, expected: expected ?? null } as const;
   const { ttl } = options;
   if (ttl === undefined) return command;
 
@@ -125,11 +126,10 @@ export const operations: readonly OperationSpec[] = [
     mayBlock: mayBlockOnWait,
   },
   {
-    ...standardOperations.cas,
-    onlyCreates: true,
-    help: 'set a key only if it does not exist (SET NX); with ttl=, it expires (PX)',
+    ...casOrDelete,
+    help: 'set a key if it does not exist (SET NX), or if it has the expected value (a Lua script); the new value none deletes it',
     example: 'cas job none ana ttl=30s',
-    buildRequest: requestFor(buildSetIfAbsent),
+    buildRequest: requestFor(buildCas),
     mayBlock: mayBlockOnWait,
   },
   {

@@ -1,6 +1,6 @@
 import { majoritySize } from '../../core/majority.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { parseDurationOption, parseMillisOption } from '../helpers.ts';
+import { parseDurationOption, parseMillisOption, refuseTtlOnDeletion } from '../helpers.ts';
 import type { OptionSpec, Options } from '../system.ts';
 import { SHARD_COUNT } from './hash-slots.ts';
 import type { RedisConfig } from './types.ts';
@@ -17,6 +17,7 @@ export const options: readonly OptionSpec[] = [
     name: 'ttl',
     on: ['cas'],
     values: 'duration',
+    checkEffect: refuseTtlOnDeletion,
     help: 'the key expires after this time (PX), by the wall clock of whichever server is asked',
   },
   {

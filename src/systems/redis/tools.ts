@@ -221,7 +221,7 @@ export const tools: readonly Tool[] = [
       { typed: 'MSETNX|HSETNX <key> ...', remedy: 'cas <key> none VALUE @<host> sets only one key, to a string' },
       {
         typed: 'SETEX|PSETEX|GETEX|EXPIRE|PEXPIRE|EXPIREAT|TTL|PTTL <key> ...',
-        remedy: `a key gets its expiry only from ${LOCK_FORM}, and state NODE shows the time left`,
+        remedy: `a key gets its expiry from ${LOCK_FORM}, and a new one from cas KEY OLD OLD ttl=30s; state NODE shows the time left`,
       },
       {
         typed: 'MSET|GETSET|GETDEL <key> ...',
@@ -244,7 +244,7 @@ export const tools: readonly Tool[] = [
       { typed: 'FLUSHALL|FLUSHDB ...', nearest: 'reset' },
       {
         typed: 'MULTI|EXEC|WATCH|EVAL ...',
-        remedy: 'the only atomic read-modify-writes here are add KEY N and cas KEY none VALUE',
+        remedy: 'the only atomic read-modify-writes here are add KEY N and cas KEY OLD NEW, where none means no value',
       },
       { typed: 'PING|KEYS|SCAN|DBSIZE|INFO|ROLE|CLUSTER|SENTINEL ...', nearest: 'state <node>' },
     ],

@@ -52,8 +52,9 @@ export type RedisCommand =
       readonly key: string;
       readonly value: string | null;
       readonly wait: WaitOptions | undefined;
-      /** The options NX and PX. */
-      readonly ifAbsent?: true;
+      /** The value that the key must have, or null if it must not exist. See `isScript`. */
+      readonly expected?: string | null;
+      /** The option PX. */
       readonly ttlUs?: number;
     }
   | { readonly kind: 'incrby'; readonly key: string; readonly delta: number; readonly wait: WaitOptions | undefined }
@@ -68,6 +69,13 @@ export type RedisCommand =
   | { readonly kind: 'failover' }
   /** CLUSTER FAILOVER TAKEOVER. `issuedBy` is the user's command, for explanations. */
   | { readonly kind: 'cluster-takeover'; readonly issuedBy?: OpId };
+
+/**
+ * True for a conditional write that SET NX cannot express. It stands for a Lua script that runs GET, returns 0 unless the
+ * value is the expected one, and then runs SET or DEL.
+ */
+export const isScript = (command: RedisCommand): boolean =>
+  command.kind === 'set' && command.expected !== undefined && (command.expected !== null || command.value === null);
 
 /** The arguments of `WAIT numreplicas timeout`. A timeout of 0 waits indefinitely. */
 interface WaitOptions {

@@ -1,42 +1,49 @@
 import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
-import { lookUpKey, scheduleExpiry, traceExpiry } from './expiry.ts';
+import { formatValueOrNone } from '../../core/text.ts';
+import { lookUpKey, scheduleExpiry, traceExpiry, traceRead } from './expiry.ts';
 import { connectedReplicas, logShipping, NO_WAIT, redisTimers, WAIT_LEVEL_PREFIX } from './replication.ts';
 import { rules } from './rules.ts';
-import type { RedisCommand, RedisEffects, RedisEnv, RedisState, ReplicaReport, ReplicatedWrite } from './types.ts';
+import {
+  isScript,
+  type RedisCommand,
+  type RedisEffects,
+  type RedisEnv,
+  type RedisState,
+  type ReplicaReport,
+  type ReplicatedWrite,
+} from './types.ts';
 
 /** Redis 7's error messages. */
 const READ_ONLY = "READONLY You can't write against a read only replica.";
 const NO_REPLICAS = 'NOREPLICAS Not enough good replicas to write.';
 const NOT_AN_INTEGER = 'ERR value is not an integer or out of range';
-/** How redis-cli shows the reply to a SET NX whose key exists. */
+/** How redis-cli shows the replies to a SET NX whose key exists, and to a script that finds another value. */
 const NOT_SET = '(nil)';
+const NO_MATCH = '(integer) 0';
 
 /** Redis computes replica lag once a second, in whole seconds. */
 const ROUNDING_US = 500_000;
+
+type WriteCommand = Extract<RedisCommand, { kind: 'set' | 'incrby' }>;
 
 export function executeWrite(
   env: RedisEnv,
   state: RedisState,
   effects: RedisEffects,
   call: OpId,
-  query: Extract<RedisCommand, { kind: 'set' | 'incrby' }>,
+  query: WriteCommand,
 ): void {
+  // A script is refused only when it comes to write, so even a replica answers one whose comparison fails.
+  if (isScript(query) && failsComparison(env, state, effects, call, query)) return;
   const refusal = writeRejection(env, state, effects);
   if (refusal !== undefined) {
     effects.reply(call, { kind: 'result', status: 'fail', error: refusal });
     return;
   }
+  if (!isScript(query) && failsComparison(env, state, effects, call, query)) return;
+
   const { key } = query;
   const current = lookUpKey(env, state, effects, key);
-  const isConditional = query.kind === 'set' && query.ifAbsent === true;
-  if (isConditional) traceExpiry(env, state, effects, call, key);
-  if (isConditional && current !== undefined) {
-    effects.read?.(call);
-    effects.because?.(rules.keyExists, { node: env.self, key, value: current.value ?? '' });
-    effects.reply(call, { kind: 'result', status: 'fail', compared: true, error: NOT_SET });
-    return;
-  }
-
   const change = query.kind === 'set' ? newValue(env, call, query) : incrementValue(current, key, query.delta);
   if (change === undefined) {
     effects.because?.(rules.notNumber, { key, value: current?.value ?? '' });
@@ -56,6 +63,33 @@ export function executeWrite(
     effects.timer(redisTimers.waitTimeout, call, wait.timeoutUs, wait.timeoutUs);
   const level = wait === undefined ? NO_WAIT : `${WAIT_LEVEL_PREFIX}${wait.replicas}`;
   logShipping.waitForReplicas(env, state, effects, replicationOffset(state), level, call);
+}
+
+/** Replies, and returns true, if the write expects another value than the key has. */
+function failsComparison(
+  env: RedisEnv,
+  state: RedisState,
+  effects: RedisEffects,
+  call: OpId,
+  query: WriteCommand,
+): boolean {
+  if (query.kind !== 'set' || query.expected === undefined) return false;
+  const { key, expected } = query;
+  const found = lookUpKey(env, state, effects, key)?.value ?? null;
+  const matches = found === expected;
+  // The time that was left of a TTL says nothing about a write that replaces it.
+  if (!matches || found === null) traceExpiry(env, state, effects, call, key);
+  if (matches) return false;
+
+  traceRead(env, state, effects, call, key);
+  effects.because?.(isScript(query) ? rules.valueDiffers : rules.keyExists, {
+    node: env.self,
+    key,
+    value: formatValueOrNone(found),
+    expected: formatValueOrNone(expected),
+  });
+  effects.reply(call, { kind: 'result', status: 'fail', compared: true, error: isScript(query) ? NO_MATCH : NOT_SET });
+  return true;
 }
 
 /** The position that WAIT waits for, which is that of the last write that changed the data. */

@@ -1,5 +1,5 @@
 import { pushAll } from '../../core/arrays.ts';
-import { joinWith } from '../../core/text.ts';
+import { formatValueOrNone, joinWith } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { Outcome, Value } from '../../sim/process.ts';
 import type { Line, StyledSpan, TextStyle, TreeNode } from '../../view/block.ts';
@@ -11,7 +11,7 @@ export function styledSpan(text: string, style: TextStyle): StyledSpan {
 }
 
 export function formatInlineValue(value: NonNullable<Value>): string {
-  return typeof value === 'object' ? `[${value.join(', ')}]` : String(value) || 'an empty value';
+  return typeof value === 'object' ? `[${value.join(', ')}]` : formatValueOrNone(String(value)) || 'an empty value';
 }
 
 /** Formats a command for use in a sentence. The backticks delimit it when colour is off. */

@@ -156,18 +156,22 @@ class EtcdCluster implements RealCluster {
     const deadline = Date.now() + (timeout === undefined ? KEEPALIVE_MS : milliseconds(timeout));
     const call = (path: string, body: object): Promise<Reply> =>
       post(this.members.get(node)!, path, body, Math.max(1, deadline - Date.now()));
+    const lease = ttl === undefined ? {} : await call('lease/grant', { TTL: milliseconds(ttl) / 1000 });
+    if (lease.message !== undefined) return observeError(lease.message);
     let reply: Reply;
     if (verb === 'read') {
       do reply = await call('kv/range', { key, serializable: level === 'serializable' });
       while (client === 'retrying' && reply.message === 'etcdserver: leader changed');
-    } else if (verb === 'set') {
-      const lease = ttl === undefined ? {} : await call('lease/grant', { TTL: milliseconds(ttl) / 1000 });
-      reply = lease.message === undefined ? await call('kv/put', { key, value: first, lease: lease.ID }) : lease;
-    } else if (verb === 'delete') reply = await call('kv/deleterange', { key });
+    } else if (verb === 'set') reply = await call('kv/put', { key, value: first, lease: lease.ID });
+    else if (verb === 'delete') reply = await call('kv/deleterange', { key });
     else {
       const condition =
         args[1] === 'none' ? { key, target: 'CREATE', create_revision: 0 } : { key, target: 'VALUE', value: first };
-      reply = await call('kv/txn', { compare: [condition], success: [{ request_put: { key, value: second } }] });
+      const change =
+        args[2] === 'none'
+          ? { request_delete_range: { key } }
+          : { request_put: { key, value: second, lease: lease.ID } };
+      reply = await call('kv/txn', { compare: [condition], success: [change] });
       if (reply.message === undefined && !reply.succeeded) return { outcome: 'fail', error: 'FAILURE' };
     }
     if (reply.message !== undefined) return observeError(reply.message);

@@ -42,6 +42,16 @@ function send(connection: Connection, words: readonly (string | number)[], timeo
   return connection.request(`*${words.length}\r\n${parts.join('')}`, decode, timeoutMs);
 }
 
+/** Either command replies with OK or 1 if it has written, and with nil or 0 if not. */
+function translateCas({ args: [key, expected, value], options: { ttl } }: Command): readonly (string | number)[] {
+  const expiry = ttl === undefined ? [] : ['PX', milliseconds(ttl)];
+  if (expected === 'none' && value !== 'none') return ['SET', key!, value!, 'NX', ...expiry];
+  const write = value === 'none' ? ['DEL', key!] : ['SET', key!, value!, ...expiry];
+  const script = `if (redis.call('GET', KEYS[1]) or 'none') ~= ARGV[1] then return 0 end
+    redis.call(unpack(ARGV, 2)) return 1`;
+  return ['EVAL', script, 1, key!, expected!, ...write];
+}
+
 class RedisCluster implements RealCluster {
   private readonly environment: Environment;
   private readonly ports = new Map<string, Ports>();
@@ -97,7 +107,7 @@ class RedisCluster implements RealCluster {
       const source = args.length === 3 ? ['NO', 'ONE'] : [HOST, this.ports.get(args[1]!)!.server.proxy];
       return this.request(command, args[0]!, ['REPLICAOF', ...source]);
     }
-    const words = [COMMANDS[verb]!, ...args];
+    const words = verb === 'cas' ? translateCas(command) : [COMMANDS[verb]!, ...args];
     if (!this.hasSentinels || isDirect) return this.request(command, node, words);
     const master = await this.findMaster(node).catch(observeFailure);
     if (typeof master !== 'string') return master;
@@ -123,6 +133,7 @@ class RedisCluster implements RealCluster {
     return this.connections.use(client, this.ports.get(node)!.server.own, timeout !== undefined, async (connection) => {
       const { error, value } = await send(connection, words, timeoutMs);
       if (error !== undefined) return { outcome: 'fail', error };
+      if (verb === 'cas' && !value) return { outcome: 'fail', error: value === null ? '(nil)' : '(integer) 0' };
       const result = { outcome: 'ok', value: verb === 'read' ? value : undefined };
       if (wait === undefined || verb === 'read' || verb === 'replicaof') return result;
       const acknowledged = await send(
