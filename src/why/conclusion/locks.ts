@@ -2,12 +2,13 @@ import type { OpId } from '../../core/ids.ts';
 import { TRACE_INVOKED } from '../../sim/trace.ts';
 import { sourcesOf } from '../facts/reading.ts';
 import { findDiscardReasons } from '../facts/replication.ts';
-import { findLockHolder, findLockWait, findUnfinishedOperation } from '../facts/waits.ts';
+import { findLockWait, findUnfinishedOperation } from '../facts/waits.ts';
 import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause } from '../text/clause.ts';
 import { formatInlineValue } from '../text/format.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
+import { findLockHolders } from './other-operations.ts';
 
 // Sentences about two kinds of lock: the row lock of a SQL transaction, and a key that a client takes with `cas`,
 // usually with a TTL. Neither needs a fault to surprise its user.
@@ -26,10 +27,10 @@ export function describeLockRelease({ whole }: IndexedRun, op: OpId): readonly C
   ];
 }
 
-/** For a statement that timed out during its own command, while the lock's holder could not be given one. */
+/** For a statement that timed out in the foreground, so that the user could not tell the lock's idle holder to finish. */
 export function describeForegroundWait(run: IndexedRun, input: OperationToExplain): readonly Clause[] {
   const { op, returnUs, facts } = input;
-  const holder = findLockHolder(run, op);
+  const [holder] = findLockHolders(run, op);
   if (holder === undefined || holder === clientOf(run, op)) return [];
   if (returnUs === undefined || returnUs > facts.after.atUs || !isSlowOperation(input)) return [];
   if (findUnfinishedOperation(run, holder, run.index.lastRowOfKind(op, TRACE_INVOKED)) !== undefined) return [];
@@ -56,7 +57,8 @@ export function describeBrokenLock(run: IndexedRun, life: WriteLife, previous: W
   // A node may delete an expired key just as the write arrives.
   const isExpiredBy = (row: number): boolean => run.index.handlerOf(row) <= (life.firstEffect?.row ?? 0);
   const hadExpired = findDiscardReasons(run, lock.op, undefined).some(isExpiredBy);
-  if (hadExpired || clientOf(run, op) === clientOf(run, lock.op)) return [];
+  const isTraced = [op, lock.op].every((each) => run.index.lastRowOfKind(each, TRACE_INVOKED) > 0);
+  if (hadExpired || !isTraced || clientOf(run, op) === clientOf(run, lock.op)) return [];
 
   const template =
     '{op:quote} {verb} the value {value:value}, which another client had set with {lock:command}{expiry}';
