@@ -109,7 +109,9 @@ const describeItems = (
 type Entries = NodeOverview['values'];
 
 const textOf = (entry: Entries[number]): string =>
-  `${displayValue(entry.key)} = ${formatStoredValue(entry, MAX_VALUE_WIDTH)}`;
+  entry.value === null
+    ? `the deletion of ${displayValue(entry.key)}`
+    : `${displayValue(entry.key)} = ${formatStoredValue(entry, MAX_VALUE_WIDTH)}`;
 
 /** The `entries` whose key and value are not among the `others`. */
 function difference(entries: Entries = [], others: Entries = []): Entries {
@@ -118,19 +120,15 @@ function difference(entries: Entries = [], others: Entries = []): Entries {
   return entries.filter(({ key, value }) => known.get(key)?.some((other) => deepEqual(other.value, value)) !== true);
 }
 
-function findRemovedKeys(old: NodeOverview, node: NodeOverview): readonly string[] {
+function findDeletions(old: NodeOverview, node: NodeOverview): Entries {
   const remaining = new Set(node.values.map(({ key }) => key));
-  return old.values.map(({ key }) => key).filter((key) => !remaining.has(key));
+  return old.values.filter(({ key }) => !remaining.has(key)).map(({ key }) => ({ key, value: null }));
 }
 
 /** The values, pending values and hints that a node has gained, and its deletions. May be empty. */
 export function listStoredData(old: NodeOverview, node: NodeOverview): readonly string[] {
   const added = (['values', 'unread', 'hints'] as const).flatMap((list) => difference(node[list], old[list]));
-  const removed = findRemovedKeys(old, node).map((key) => ({ key, value: null }));
-  const texts = [...added, ...removed].map((entry) =>
-    entry.value === null ? `the deletion of ${displayValue(entry.key)}` : textOf(entry),
-  );
-  return [...new Set(texts)];
+  return [...new Set([...added, ...findDeletions(old, node)].map(textOf))];
 }
 
 function describeData(
@@ -142,11 +140,14 @@ function describeData(
   const newValues = difference(node.values, old.values);
   const storedDirectly = difference(newValues, old.unread);
   const madeVisible = difference(newValues, storedDirectly);
-  const removedKeys = findRemovedKeys(old, node).map((key) => displayValue(key));
+  const deletions = findDeletions(old, node);
+  const removedKeys = deletions.map(({ key }) => displayValue(key));
 
   const logged = difference(node.unread, old.unread);
   const tellsDiscarded = isRollback && newValues.length === 0;
-  const discarded = tellsDiscarded ? difference(old.unread, [...(node.unread ?? []), ...node.values]) : [];
+  const discarded = tellsDiscarded
+    ? difference(old.unread, [...(node.unread ?? []), ...node.values, ...deletions])
+    : [];
 
   const newHints = difference(node.hints, old.hints);
   const deletedHints = newHints.length > 0 ? [] : difference(old.hints, node.hints);

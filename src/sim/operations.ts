@@ -36,8 +36,8 @@ export interface SystemWrite {
   readonly returnRank: number;
 }
 
-/** When the value that `op` wrote is due to expire, in true time. */
+/** When the value that `op` wrote expires, by the wall clock. */
 export interface PendingExpiry {
   readonly op: OpId;
-  readonly dueUs: number;
+  readonly deadlineUs: number;
 }

@@ -389,7 +389,7 @@ export function isFlushSlow({ machine, flushDoneUs }: ProcessInstance, nowUs: nu
  */
 export function listUnflushedEntries(flushed: StoredEntry | undefined, latest: StoredEntry): readonly StoredEntry[] {
   const entries = flushed === undefined ? [] : [flushed];
-  const isNewValue = latest.value !== null && !deepEqual(latest.value, flushed?.value);
+  const isNewValue = !deepEqual(latest.value, flushed?.value ?? null);
   return isNewValue ? [...entries, { ...latest, hidden: true, notYetVisible: true }] : entries;
 }
 

@@ -103,7 +103,7 @@ export function inspectRows(
 
   const awaitingCommit = [...txns].flatMap(({ committing, writes }) => (committing ? [...writes.map] : []));
   for (const [key, value] of [...awaitingCommit, ...unreplayed]) {
-    const isNewValue = value !== null && value !== latestRowVersion(rows, key).value;
+    const isNewValue = value !== latestRowVersion(rows, key).value;
     if (isNewValue) listed.push({ key, value, hidden: true, notYetVisible: true });
   }
   return listed;

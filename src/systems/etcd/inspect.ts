@@ -7,10 +7,11 @@ import type { ReplicatedLog } from '../../core/replicated-log.ts';
 import { formatValueOrNone } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import { recoverStore } from '../../protocols/etcd/copies.ts';
-import type { EtcdConfig, EtcdState, EtcdWriteCommand, KeyValue } from '../../protocols/etcd/types.ts';
+import { applyToStore, createEtcdStore } from '../../protocols/etcd/store.ts';
+import type { EtcdConfig, EtcdState, EtcdStore, EtcdWriteCommand, KeyValue } from '../../protocols/etcd/types.ts';
 import { replayWal } from '../../protocols/raft/durability.ts';
 import { lastIndex, lastTerm } from '../../protocols/raft/log.ts';
-import type { MemberChange } from '../../protocols/raft/membership.ts';
+import { isMemberChange, type MemberChange } from '../../protocols/raft/membership.ts';
 import { readLog } from '../../protocols/raft/trace.ts';
 import type { RaftEntry, RaftLog, RaftRecord, RaftState } from '../../protocols/raft/types.ts';
 import type { Disk } from '../../sim/disk.ts';
@@ -102,22 +103,32 @@ function storedValues(keys: SortedKeys): StoredEntry[] {
 }
 
 /**
- * Returns the puts that are durable in the log but not yet applied. They cannot be read until a
+ * Returns the writes that are durable in the log but not yet applied. They cannot be read until a
  * quorum commits them.
  */
-function unappliedWrites({ raft }: EtcdState, { durable, records }: Disk<unknown>): StoredEntry[] {
+function unappliedWrites({ raft, store }: EtcdState, { durable, records }: Disk<unknown>): StoredEntry[] {
   if (raft.applied >= raft.savedIndex) return [];
   const unflushed = new Set(records.slice(durable));
   const entries = raft.log.entries.items.filter((entry) => entry.index > raft.applied && !unflushed.has(entry));
-  return listPuts(entries);
+  return listPendingChanges(store, entries);
 }
 
-function listPuts(entries: readonly RaftEntry[]): StoredEntry[] {
-  return entries.flatMap(({ command }) => {
-    const put = command as EtcdWriteCommand | null;
-    return put !== null && put.kind === 'put'
-      ? [{ key: put.key, value: put.value, hidden: true, notYetVisible: true }]
-      : [];
+/** What the entries will change if they commit. A failed comparison changes nothing, and a deletion leaves null. */
+function listPendingChanges(store: EtcdStore, entries: readonly RaftEntry[]): StoredEntry[] {
+  const writes = entries.flatMap(({ command }) =>
+    command === null || isMemberChange(command) ? [] : [command as EtcdWriteCommand],
+  );
+
+  // Copying the whole store would cost time for each of its keys.
+  const scratch = { ...createEtcdStore(), rev: store.rev };
+  for (const { key } of writes) {
+    const stored = store.keys.get(key);
+    if (stored !== undefined) scratch.keys.set(key, stored);
+  }
+
+  return writes.flatMap((write) => {
+    if (applyToStore(scratch, write) !== 'changed') return [];
+    return [{ key: write.key, value: scratch.keys.get(write.key)?.value ?? null, hidden: true, notYetVisible: true }];
   });
 }
 
@@ -175,7 +186,10 @@ function inspectDisk(disk: Disk<RaftRecord>): NodeState {
     // A power loss can roll back the commit index, while the entries above it stay on the disk.
     entries: [
       ...storedValues(sortedByKey(store.keys.map)),
-      ...listPuts(entries.filter(({ index }) => index > state.commit)),
+      ...listPendingChanges(
+        store,
+        entries.filter(({ index }) => index > state.commit),
+      ),
     ],
     internals: { topic: 'term', lines: [`term ${state.term}`] },
     logTopic: 'log',

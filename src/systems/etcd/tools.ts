@@ -119,17 +119,17 @@ export const tools: readonly Tool[] = [
       { typed: 'txn ...', nearest: 'cas KEY OLD NEW' },
       {
         typed: 'lease grant <n>',
-        nearest: 'set KEY VALUE ttl=<n>s',
+        remedy: 'add ttl=<n>s to the set or cas that writes the key',
         note: 'a simulated lease is granted together with its key',
       },
       {
         typed: 'lease ...',
-        nearest: 'set KEY VALUE ttl=10s',
-        note: 'a simulated lease belongs to one key and is never renewed',
+        remedy: 'help etcd describes the simulated leases',
+        note: 'a simulated lease belongs to one key and has no ID',
       },
       {
         typed: 'lock|elect ...',
-        remedy: 'cas KEY none OWNER ttl=10s takes a free lock, but does not wait for it or renew it',
+        remedy: 'cas KEY none OWNER ttl=10s takes a free lock, but does not wait for it or keep it alive',
       },
       { typed: 'move-leader ...', nearest: 'crash the leader, or start with use etcd leader=NODE' },
       { typed: 'snapshot ...', nearest: 'fork backup, and later switch backup' },

@@ -53,12 +53,14 @@ function isInteger(text: string): boolean {
   return /^[+-]?\d{1,15}$/.test(text);
 }
 
+/** True for an INCRBY whose own argument is no integer. Redis checks that before it looks at the key. */
+export const hasInvalidAmount = ({ name, value }: RedisCommand): boolean => name === 'INCRBY' && !isInteger(value);
+
 /** Translates a write command into a CRDT update, or returns an error message. */
-export function commandToCrdtUpdate(
-  crdt: DottedCrdt,
-  self: MachineId,
-  { name, value }: RedisCommand,
-): CrdtUpdate | string {
+export function commandToCrdtUpdate(crdt: DottedCrdt, self: MachineId, command: RedisCommand): CrdtUpdate | string {
+  if (hasInvalidAmount(command)) return NOT_AN_INTEGER_ERROR;
+
+  const { name, value } = command;
   // SET and DEL apply to a key of any type.
   if (name === 'SET') return assignRegister(value, crdt.clock);
   if (name === 'DEL') return clearObserved(crdt.clock);
@@ -70,7 +72,7 @@ export function commandToCrdtUpdate(
   if (name === 'SREM') return removeSetElement(value, crdt.clock);
 
   const current = readValue(crdt);
-  const canIncrement = isInteger(value) && (current === null || isInteger(String(current)));
+  const canIncrement = current === null || isInteger(String(current));
   return canIncrement ? incrementCounter(crdt, self, Number(value)) : NOT_AN_INTEGER_ERROR;
 }
 

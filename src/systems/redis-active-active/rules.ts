@@ -55,6 +55,11 @@ export const rules = defineRules({
     caption:
       'the key {key} had been written concurrently as a string and as a set. The instance listed first won, which made it a {type}',
   },
+  invalidAmount: {
+    template: '{node:node} refused INCRBY, because "{amount}" is not an integer of up to 15 digits',
+    summary: 'INCRBY adds a number, and "{amount}" is not an integer of up to 15 digits',
+    effect: 'refused',
+  },
   refused: {
     template: '{name} cannot be applied to the value of {key} on {node:node} ({held})',
     summary: '{name} cannot be applied to the value of {key} ({held})',

@@ -12,7 +12,7 @@ import {
 import { descendsFrom, vectorCountOf } from '../../protocols/version-vector.ts';
 import type { Process } from '../../sim/process.ts';
 import { describeMerge, explainLostWrites, explainMerges, watchRemovals } from './conflicts.ts';
-import { buildReply, commandToCrdtUpdate, readValue } from './data-types.ts';
+import { buildReply, commandToCrdtUpdate, hasInvalidAmount, readValue } from './data-types.ts';
 import { rules } from './rules.ts';
 import {
   type ActiveActiveMessage,
@@ -108,7 +108,8 @@ function executeCommand(
 
   const change = commandToCrdtUpdate(crdt, env.self, command);
   if (typeof change === 'string') {
-    effects.because?.(rules.refused, { node: env.self, key, name, held: String(readValue(crdt)) });
+    if (hasInvalidAmount(command)) effects.because?.(rules.invalidAmount, { node: env.self, amount: command.value });
+    else effects.because?.(rules.refused, { node: env.self, key, name, held: String(readValue(crdt)) });
     effects.reply(call, { kind: 'reply', error: change });
     return;
   }

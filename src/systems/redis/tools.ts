@@ -199,7 +199,7 @@ export const tools: readonly Tool[] = [
       { typed: 'FAILOVER TO|TIMEOUT ...', nearest: 'failover' },
       {
         typed: 'WAIT <n> <ms>',
-        nearest: 'set KEY VALUE wait=<n> timeout=DURATION',
+        remedy: 'add wait=<n> timeout=DURATION to that write',
         note: 'WAIT is an option of the write that it follows',
       },
       ...['XX', 'GET', 'KEEPTTL', 'EXAT', 'PXAT'].map((option) => ({

@@ -55,7 +55,7 @@ export function executeWrite(
   logShipping.append(env, state, effects, isNoOp ? { ...change, isNoOp } : change, call);
   logShipping.applyAll(state);
   // An increment leaves the key's expiry as it is.
-  if (change.expiry === undefined || change.expiry.op === call) effects.recordTtl(key, change.expiry?.ttlUs);
+  if (change.expiry === undefined || change.expiry.op === call) effects.recordDeadline(key, change.expiry?.deadlineUs);
   if (change.expiry !== undefined) scheduleExpiry(env, state, effects);
 
   const { wait } = query;
