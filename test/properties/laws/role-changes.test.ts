@@ -1,12 +1,10 @@
 import { describe } from 'vitest';
-import { NO_MACHINE } from '../../../src/core/ids.ts';
 import { termNumberOf } from '../../../src/protocols/log-shipping/log.ts';
 import type { PgState } from '../../../src/systems/postgresql/server/types.ts';
 import { SHARD_COUNT, shardForKey, shardOfNode } from '../../../src/systems/redis/hash-slots.ts';
-import type { RedisState } from '../../../src/systems/redis/types.ts';
 import { newKeys } from './clients.ts';
 import { type Conditions, type Judge, testInScenarios } from './law.ts';
-import { type Operator, redisFailovers, startCommand } from './operators.ts';
+import { manualFailovers, type Operator, redisByHand, redisFailovers, startCommand } from './operators.ts';
 import type { Run } from './run.ts';
 
 // With asynchronous replication, a change of roles can lose writes. But afterwards there is one primary, and its replicas
@@ -35,47 +33,6 @@ function hasOnePrimary(run: Run): boolean {
 }
 
 // Failover by hand
-
-/** The operator promotes nodes and points them at each other. In the end, every other node rejoins one of them. */
-function manualFailovers(
-  commands: (node: string, other: string) => readonly string[],
-  promote: (node: string) => string,
-  rejoin: (run: Run, node: string, primary: string) => void,
-): Operator {
-  return {
-    act(run) {
-      const [node, other] = run.shuffle(run.servers);
-      startCommand(run, node, run.pick([promote(node), ...commands(node, other)]));
-    },
-    restore(run) {
-      run.execute('wait; settle');
-      const [primary, ...others] = run.shuffle(run.servers);
-      run.execute(promote(primary));
-      for (const node of others) rejoin(run, node, primary);
-    },
-  };
-}
-
-const redisRoleChanges = manualFailovers(
-  (node, other) => [`replicaof ${node} ${other}`, `failover @${node}`],
-  (node) => `replicaof ${node} no one`,
-  (run, node, primary) => run.execute(`replicaof ${node} ${primary}`),
-);
-
-/**
- * FAILOVER waits without a time limit for its replica to catch up, and REPLICAOF is refused meanwhile (Redis's page on
- * FAILOVER). If that replica now follows another node, the master needs FAILOVER ABORT, or here a restart.
- */
-const redisByHand: Operator = {
-  ...redisRoleChanges,
-  restore(run) {
-    run.execute('wait 2m');
-    const states = run.servers.map((node) => run.machineOf(node).process('redis').memory as RedisState);
-    for (const [id, { successor }] of states.entries())
-      if (successor !== NO_MACHINE && states[successor].source !== id) run.execute(`restart ${run.servers[id]}`);
-    redisRoleChanges.restore(run);
-  },
-};
 
 /**
  * pg_rewind finds nothing to do if two standbys that were promoted separately chose the same timeline number ("source and
