@@ -17,8 +17,7 @@ const RACES = [
   { name: 'document', start: 'set k draft; settle', expected: 'draft', ana: 'edited', bo: 'signed' },
 ];
 
-// The `cas` of Redis only creates a key.
-describe.each([...systemsWith('cas').filter((name) => name !== 'redis'), MREC])('a cas on %s', (system) => {
+describe.each([...systemsWith('cas'), MREC])('a cas on %s', (system) => {
   const harmlessFault = system === 'rdbms' ? 'crash a; restart a; settle' : 'partition c';
   // HBase's client waits for a region to move, unless it runs out of retries.
   const atCrashedNode = system === 'hbase' ? '@a retries=1' : '@a';
