@@ -56,7 +56,7 @@ describe('a suggestion keeps the node and numbers, or is a pattern', () => {
     ['kubernetes', 'kubectl create deployment web --image=nginx --replicas=3', 'apply web replicas=COUNT image=IMAGE'],
     ['kubernetes', 'scale web 5', 'scale NAME replicas=COUNT'],
     ['redis', 'redis-cli -h c EXISTS x', 'read x @c'],
-    ['redis', 'WAIT 2 5000', 'set KEY VALUE wait=2 timeout=DURATION'],
+    ['redis', 'WAIT 2 5000', 'add wait=2 timeout=DURATION'],
     ['zookeeper', 'zkCli.sh -server c create -e /x 1', 'create /x VALUE ephemeral=true @c'],
     ['postgresql', 'psql -h b -c "BEGIN READ ONLY"', 'begin @b'],
   ])('on %s, `%s` suggests `%s`', (system, typed, suggestion) => {
