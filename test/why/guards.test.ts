@@ -17,7 +17,10 @@ const RACES = [
   { name: 'document', start: 'set k draft; settle', expected: 'draft', ana: 'edited', bo: 'signed' },
 ];
 
-describe.each([...systemsWith('cas'), MREC])('a cas on %s', (system) => {
+// By default, a crash empties a Redis master, so that a restart is no safe remedy.
+const withDurableRedis = (name) => (name === 'redis' ? 'redis appendfsync=always' : name);
+
+describe.each([...systemsWith('cas').map(withDurableRedis), MREC])('a cas on %s', (system) => {
   const harmlessFault = system === 'rdbms' ? 'crash a; restart a; settle' : 'partition c';
   // HBase's client waits for a region to move, unless it runs out of retries.
   const atCrashedNode = system === 'hbase' ? '@a retries=1' : '@a';
