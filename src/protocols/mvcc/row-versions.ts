@@ -79,7 +79,7 @@ type Writes = Iterable<readonly [key: string, value: RowValue]>;
 /** A row as the `state` command shows it. */
 export interface InspectedRow {
   readonly key: string;
-  readonly value: string | number;
+  readonly value: RowValue;
   /** Both are set for a write that is logged, but that reads do not return yet. */
   readonly hidden?: true;
   readonly notYetVisible?: true;
