@@ -79,7 +79,7 @@ type Writes = Iterable<readonly [key: string, value: RowValue]>;
 /** A row as the `state` command shows it. */
 export interface InspectedRow {
   readonly key: string;
-  readonly value: string | number;
+  readonly value: RowValue;
   /** Both are set for a write that is logged, but that reads do not return yet. */
   readonly hidden?: true;
   readonly notYetVisible?: true;
@@ -103,7 +103,7 @@ export function inspectRows(
 
   const awaitingCommit = [...txns].flatMap(({ committing, writes }) => (committing ? [...writes.map] : []));
   for (const [key, value] of [...awaitingCommit, ...unreplayed]) {
-    const isNewValue = value !== null && value !== latestRowVersion(rows, key).value;
+    const isNewValue = value !== latestRowVersion(rows, key).value;
     if (isNewValue) listed.push({ key, value, hidden: true, notYetVisible: true });
   }
   return listed;
