@@ -111,6 +111,18 @@ export const standardOperations = {
   remove: { verb: 'remove', kind: 'remove', params: ['key', 'value'], example: 'remove x milk' },
 } as const satisfies Record<string, Partial<OperationSpec>>;
 
+/** A `cas` that deletes its key if the new value is `none`. */
+export const casOrDelete = { ...standardOperations.cas, params: ['key', 'expected|none', 'value|none'] } as const;
+
+/** The `checkEffect` of a `ttl` option. */
+export const refuseTtlOnDeletion = ({ value }: OperationCall): Problem | undefined =>
+  value === undefined
+    ? new Problem(
+        'ttl has no effect on a cas that deletes its key',
+        'leave it out, or renew with cas KEY OLD OLD ttl=10s',
+      )
+    : undefined;
+
 /** Up to 15 digits, which a `number` holds exactly. */
 export const SAFE_INTEGER = /^[+-]?\d{1,15}$/;
 
@@ -377,7 +389,7 @@ export function isFlushSlow({ machine, flushDoneUs }: ProcessInstance, nowUs: nu
  */
 export function listUnflushedEntries(flushed: StoredEntry | undefined, latest: StoredEntry): readonly StoredEntry[] {
   const entries = flushed === undefined ? [] : [flushed];
-  const isNewValue = latest.value !== null && !deepEqual(latest.value, flushed?.value);
+  const isNewValue = !deepEqual(latest.value, flushed?.value ?? null);
   return isNewValue ? [...entries, { ...latest, hidden: true, notYetVisible: true }] : entries;
 }
 
