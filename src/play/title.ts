@@ -64,7 +64,9 @@ function listCandidates({ moments, before, after }: Events): readonly Candidate[
   const about = (topic: string, sentences: readonly Sentence[]): readonly Candidate[] =>
     sentences.map((event) => ({ topic, event }));
   return [
-    ...about('conflicting histories', findDecisions(changed, 'dropped').flatMap(nameDiscardedWrite)),
+    ...findDecisions(changed, 'dropped').flatMap((drop) =>
+      about(drop.rule?.playTopic ?? 'conflicting histories', nameDiscardedWrite(drop)),
+    ),
     ...about('changes on the nodes', condense(describeChanges(before, after).data)),
     ...about('a pending operation', endings),
     ...about('leadership', [...findDecisions(moments, 'elected'), ...findDecisions(moments, 'stepped-down')]),

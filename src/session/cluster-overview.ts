@@ -15,6 +15,7 @@ import {
 } from '../sim/network/network.ts';
 import type { KeyFilter, NodeState } from '../systems/index.ts';
 import type { ClientOverview, ClusterOverview, CutLink, NodeOverview } from '../view/view-model.ts';
+import { listWaits } from './current-waits.ts';
 import { listWrites, markLostValues } from './lost-writes.ts';
 import { findStaleValues } from './stale-values.ts';
 import type { SessionClient, SessionState } from './state.ts';
@@ -114,9 +115,7 @@ export function overviewWithoutNodes(
     client: state.currentClient,
     settings: state.options,
     clients: [...state.clients.values()].map((client) => clientOverview(state, client)),
-    waits: [...state.open.values()].flatMap(({ op, client, waitsFor: what, sinceUs }) =>
-      what === undefined ? [] : [{ op, client, what, sinceUs }],
-    ),
+    waits: listWaits(state),
     sides,
     ...(partitionCommand === NO_COMMAND
       ? {}

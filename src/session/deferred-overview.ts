@@ -65,7 +65,7 @@ export class OverviewRecorder {
 
 /** The keys of the latest operations, newest first, and then those of the chapter's tracked writes. */
 export function findRecentKeys({ state: { history, open }, capabilities }: SessionInternals): ReadonlySet<string> {
-  const finished = history.slice(Math.max(0, history.length - RECENT_OPERATIONS));
+  const finished = history.slice(Math.max(0, history.length - RECENT_OPERATIONS)).flatMap((op) => op.parts ?? [op]);
   const pending = [...open.values()].map(({ call }) => call);
   const newestFirst = [...finished, ...pending].flatMap(({ key }) => key ?? []).reverse();
   const recent = [...new Set(newestFirst)].slice(0, RECENT_KEYS);

@@ -49,6 +49,8 @@ export interface ExplanationRule {
    * if no attempt follows.
    */
   readonly isTrial?: true;
+  /** For a `dropped` rule that does not resolve a conflict: the topic of a replay in which it is the main event. */
+  readonly playTopic?: 'expiry' | 'tombstone removal' | 'lost data' | 'failure detection';
   /** Whether `diagram` shows the rule. By default, that depends on `effect`. */
   readonly isDrawn?: boolean;
   /** Set if only `play` shows the rule. */

@@ -6,7 +6,7 @@ import { sortedByKey } from '../core/order.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { nodeReference } from '../core/references.ts';
 import { type LogDescription, type LogEntry, ReplicatedLog } from '../core/replicated-log.ts';
-import type { ResultMessageFormat } from '../core/result-message-types.ts';
+import type { ResultMessageFormat, ResultMessageInput } from '../core/result-message-types.ts';
 import { clipInput, formatCount } from '../core/text.ts';
 import { parseDuration, US_PER_MS } from '../core/units.ts';
 import type { LogShippingState } from '../protocols/log-shipping/index.ts';
@@ -163,6 +163,17 @@ export function sqlRowOperations(
   ];
 }
 
+function describeBegin({ transaction, hasCommitted }: ResultMessageInput): string {
+  if (transaction === 'open') return 'a transaction was already in progress';
+  return hasCommitted ? 'committed, and a new transaction started' : 'transaction started';
+}
+
+/** Outside a transaction, `commit` and `rollback` succeed without doing anything. */
+const describeEnd =
+  (ending: string) =>
+  ({ transaction }: ResultMessageInput): string =>
+    transaction === undefined ? 'no transaction was in progress' : ending;
+
 /** The `begin`, `commit` and `rollback` operations. With `begins anew`, `begin` first commits an open transaction. */
 export function transactionOperations(
   requestFor: (kind: 'begin' | 'commit' | 'rollback') => OperationSpec['buildRequest'],
@@ -173,14 +184,14 @@ export function transactionOperations(
   return [
     {
       ...verb('begin'),
-      wording: { text: 'transaction started', style: 'dim' },
+      wording: { text: describeBegin, style: 'dim' },
       help: 'start a transaction: its statements take effect together or not at all',
       example: 'begin isolation=serializable',
       transaction: begins,
     },
     {
       ...verb('commit'),
-      wording: { text: 'committed' },
+      wording: { text: describeEnd('committed') },
       help: 'commit the transaction, making its changes permanent',
       example: 'commit',
       mayBlock: hasNoTimeout,
@@ -188,7 +199,7 @@ export function transactionOperations(
     },
     {
       ...verb('rollback'),
-      wording: { text: 'rolled back', style: 'dim' },
+      wording: { text: describeEnd('rolled back'), style: 'dim' },
       help: 'abort the transaction, discarding its changes',
       example: 'rollback',
       transaction: 'ends',

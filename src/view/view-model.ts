@@ -86,6 +86,10 @@ export interface ResultRecord extends Omit<ResultRow, ConvertedField> {
   readonly siblings?: true;
   /** The elections, failovers and evictions during a wait. Used only in text output. */
   readonly milestones?: readonly string[];
+  /** For a `settle` that gave up, what it was still waiting for. Used only in text output. */
+  readonly pendingWork?: string;
+  /** True if the client library refused to send the request. Not printed. */
+  readonly notSent?: true;
   /** For `expect`, what it examined. Not printed. */
   readonly evidence?: Evidence;
   /** The result of `show`. */
@@ -215,12 +219,7 @@ export interface ClusterOverview {
    * Operations blocked until a later command, such as a commit whose standby is down or a request
    * for a held lock.
    */
-  readonly waits: readonly {
-    readonly op: OpId;
-    readonly client: string;
-    readonly what: string;
-    readonly sinceUs: number;
-  }[];
+  readonly waits: readonly WaitOverview[];
   /**
    * The network's connected components in node order, given partitions and two-way link cuts. A
    * healthy network has one.
@@ -257,6 +256,17 @@ export interface ClusterOverview {
   readonly staleValues?: readonly { readonly node: string; readonly key: string }[];
   /** The recent acknowledged writes, except those that a later write has replaced before they were lost. */
   readonly writes?: readonly WriteOverview[];
+}
+
+export interface WaitOverview {
+  readonly op: OpId;
+  readonly client: string;
+  readonly what: string;
+  readonly sinceUs: number;
+  /** The client that holds the lock which the operation is waiting for. */
+  readonly holder?: string;
+  /** True if the operation is no longer waiting for its lock, and continues when time passes. */
+  readonly isUnblocked?: boolean;
 }
 
 export interface WriteOverview {

@@ -37,10 +37,11 @@ export function* traceSession(context: ReplayContext, options: TraceOptions): Ge
 export function namingOf(
   session: SessionInternals,
   state: SessionState = session.state,
-): Pick<TraceContext, 'names' | 'commandText' | 'hidesNumbers'> {
+): Pick<TraceContext, 'names' | 'clientNames' | 'commandText' | 'hidesNumbers'> {
   const { isExercise, hidesNumbers } = session.capabilities;
   return {
     names: (machineId) => state.name(machineId),
+    clientNames: state.clientNames,
     commandText: (n) => session.commandTexts.get(n) ?? '',
     hidesNumbers: isExercise === true || hidesNumbers === true,
   };

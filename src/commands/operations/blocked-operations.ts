@@ -1,16 +1,18 @@
-import type { MachineId, OpId } from '../../core/ids.ts';
+import type { OpId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
+import { nodeReference } from '../../core/references.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';
 import type { Command, CommandContext } from '../../session/command.ts';
 import { MAX_WAIT_US } from '../../session/execution-context.ts';
+import type { Blocker } from '../../session/state.ts';
 import { EVENTS_PER_SLICE } from '../../session/time-slice.ts';
 import { cloneWorld } from '../../sim/clone-world.ts';
 import { skipBlockedTime } from '../../sim/idle-skip.ts';
 import { TRACE_AWAITS, Trace } from '../../sim/trace.ts';
 import { detachTrace, type World } from '../../sim/world.ts';
 import { textBlock } from '../../view/block.ts';
-import { clause } from '../../why/text/clause.ts';
-import { formatClauseAsText } from '../../why/text/format-clause.ts';
+import { type Clause, clause } from '../../why/text/clause.ts';
+import { formatClauseAsText, type Naming } from '../../why/text/format-clause.ts';
 import { rejectExtraArguments } from '../arguments.ts';
 
 // Handles operations that block until another command runs, such as a request for a held lock or a commit whose standby
@@ -26,21 +28,22 @@ const SKIP_AFTER_US = 300_000_000;
  * Describes what a new operation is waiting for if it would still be pending after an hour, or after the statement's
  * own limit; otherwise returns undefined. Runs on a clone of the simulation, so no time passes in the session.
  */
-export function* findOperationBlocker(context: CommandContext, op: OpId): Generator<void, string | undefined> {
+export function* findOperationBlocker(context: CommandContext, op: OpId): Generator<void, Blocker | undefined> {
   const clone = cloneWorld(context.state.world);
   const trace = new Trace();
   clone.trace = trace;
   if (yield* finishesInTime(clone, op, context.statement.foregroundLimitUs ?? MAX_WAIT_US)) return undefined;
 
-  const names = (machineId: MachineId): string => context.state.name(machineId);
-  const lastWait = describeLastWait(trace, op, names);
+  const { state } = context;
+  const naming: Naming = { names: (machineId) => state.name(machineId), clientNames: state.clientNames };
+  const lastWait = describeLastWait(trace, op, naming);
   if (lastWait !== undefined) return lastWait;
 
   // A paused node records no wait, because it has not handled the request.
   const pausedNode = clone.machines.find(
     ({ paused, inbox }) => paused && inbox.some(({ call }) => call?.parentOp === op),
   );
-  return pausedNode === undefined ? 'another command' : names(pausedNode.self);
+  return { waitsFor: pausedNode === undefined ? 'another command' : naming.names(pausedNode.self) };
 }
 
 /** Runs the clone for up to `limitUs`, in steps of `TRACE_WINDOW_US`. Only the first step is traced. */
@@ -62,18 +65,25 @@ function* finishesInTime(clone: World, op: OpId, limitUs: number): Generator<voi
 }
 
 /** What the operation's last recorded wait lacks: a local resource, enough servers, or the responses of some nodes. */
-function describeLastWait(trace: Trace, op: OpId, names: (machineId: MachineId) => string): string | undefined {
+function describeLastWait(trace: Trace, op: OpId, naming: Naming): Blocker | undefined {
   for (let row = trace.length; row > 0; row--) {
     if (trace.kind(row) !== TRACE_AWAITS || trace.op(row) !== op) continue;
     const { need: required, of: asked, have: responded, what, facts } = trace.need(row);
     // A node that waits only on itself is blocked on a local resource, such as a lock.
-    if (asked.length === 1 && asked[0] === trace.machine(row))
-      return formatClauseAsText(clause(what, facts), { names });
-    if (required > asked.length) return `${required} servers, and there are only ${asked.length}`;
+    if (asked.length === 1 && asked[0] === trace.machine(row)) return describeLocalWait(clause(what, facts), naming);
+    if (required > asked.length) return { waitsFor: `${required} servers, and there are only ${asked.length}` };
     const silent = asked.filter((peer) => !responded.includes(peer));
-    return silent.map(names).join(' ');
+    return { waitsFor: silent.map(naming.names).join(' ') };
   }
   return undefined;
+}
+
+/** The wait for a lock has the fact `holder`. */
+function describeLocalWait(wait: Clause, naming: Naming): Blocker {
+  const waitsFor = formatClauseAsText(wait, naming);
+  const { holder } = wait.facts;
+  if (typeof holder !== 'number') return { waitsFor };
+  return { waitsFor, lock: { holder, text: formatClauseAsText(wait, { ...naming, names: nodeReference }) } };
 }
 
 export const cancelCommand: Command<number> = {

@@ -52,21 +52,33 @@ function* waitForAll(context: CommandContext): Generator<void, string> {
 
 export const settleCommand: Command<null> = {
   verb: 'settle',
-  wording: { text: ({ overview }) => (isConverged(overview) ? 'replicas converged' : 'cluster idle'), style: 'dim' },
+  wording: {
+    text: ({ overview, pendingWork }) => {
+      if (pendingWork !== undefined) return describeUnsettled(pendingWork);
+      return isConverged(overview) ? 'replicas converged' : 'cluster idle';
+    },
+    style: 'dim',
+  },
   usage: ['settle'],
   help: 'advance time until no operation, hint, election, data message or failure detection is pending (at most 1 h)',
   example: 'settle',
   group: 'time',
   changes: 'world',
   parse: noArgumentsParser('settle'),
-  run: (context) => reportMilestones(context, settle(context)),
+  run: settle,
 };
 
-function* settle(context: CommandContext): Generator<void, string> {
-  const pendingWork = yield* context.settle();
-  return pendingWork === undefined
-    ? `settled · ${formatCurrentTime(context)}`
-    : `not settled after ${formatDuration(MAX_WAIT_US)}; still waiting for ${pendingWork}`;
+const describeUnsettled = (pendingWork: string): string =>
+  `not settled after ${formatDuration(MAX_WAIT_US)}; still waiting for ${pendingWork}`;
+
+function* settle(context: CommandContext): Generator<void, CommandResult> {
+  let pendingWork: string | undefined;
+  function* waitUntilSettled(): Generator<void, string> {
+    pendingWork = yield* context.settle();
+    return pendingWork === undefined ? `settled · ${formatCurrentTime(context)}` : describeUnsettled(pendingWork);
+  }
+  const result = yield* reportMilestones(context, waitUntilSettled());
+  return pendingWork === undefined ? result : { ...result, row: { ...result.row, pendingWork } };
 }
 
 export const undoCommand: Command<number> = {

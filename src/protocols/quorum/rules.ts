@@ -154,6 +154,7 @@ export const quorumRules = defineRules({
     caption: null,
   },
   purged: {
+    playTopic: 'tombstone removal',
     purgesTombstone: true,
     template: '{node:each} removed the tombstone of {key}: every primary had it, and the delete_mode delay has elapsed',
     summary: 'the tombstone for {key} was removed on {node:each} once every primary had it (delete_mode)',

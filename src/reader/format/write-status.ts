@@ -41,7 +41,8 @@ export function renderWriteStatus(
   const waiting = overview.waits.map(
     (wait): Line => [wait.client === 'you' ? 'You are ' : `${wait.client} is `, describeWait(wait, overview), '.'],
   );
-  const others = [...renderPodCounts(overview), ...waiting];
+  const advice = overview.waits.some(({ isUnblocked }) => isUnblocked) ? [['Type "wait" for the result.']] : [];
+  const others = [...renderPodCounts(overview), ...waiting, ...advice];
 
   // Losses come first, so that they are the last to be left out for lack of room.
   const sentences = tracked.map((status) =>

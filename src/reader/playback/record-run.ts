@@ -9,7 +9,7 @@ import type { Statement } from '../../lang/statement.ts';
 import type { HistoryView, RunHistory, SessionApi } from '../../session/types.ts';
 import type { Block } from '../../view/block.ts';
 import type { CommandWording } from '../../view/operation-result.ts';
-import type { ClusterOverview, Play, ResultRecord } from '../../view/view-model.ts';
+import type { ClusterOverview, Play, ResultRecord, WaitOverview } from '../../view/view-model.ts';
 import type { RunPart } from '../state/page-parts.ts';
 import { choiceExpectationsOf } from '../state/page-parts.ts';
 import { type AnimationFrame, runAndCaptureFrames, type StepAnimation } from './animation.ts';
@@ -75,6 +75,8 @@ export interface RecordedStep {
   /** The actual result, if an `expect` after this command failed. */
   readonly failedExpectation?: string;
   readonly after: ClusterSnapshot;
+  /** For an operation that blocked, the first thing that it was seen to wait for. */
+  readonly wait?: WaitOverview | undefined;
   /** For a `wait`, the cluster states captured during it. */
   readonly frames: readonly AnimationFrame[];
 }
@@ -121,10 +123,17 @@ export function* recordRun(session: SessionApi, run: RunPart, continues: boolean
   return {
     ...start,
     ...(play === undefined || isProblem(play) ? {} : { play }),
-    steps,
+    steps: withWaits(steps),
     ...findQuestionScope(steps, run),
     correctChoices,
   };
+}
+
+/** An operation that was started with `&` blocks during a later step. */
+function withWaits(steps: readonly RecordedStep[]): readonly RecordedStep[] {
+  const firstWaits = new Map<number, WaitOverview>();
+  for (const { after } of steps.toReversed()) for (const wait of after.overview.waits) firstWaits.set(wait.op, wait);
+  return steps.map((step) => (firstWaits.has(step.n) ? { ...step, wait: firstWaits.get(step.n) } : step));
 }
 
 /** Runs a statement and adds its step. An `expect` only marks the step before it, if it fails. */

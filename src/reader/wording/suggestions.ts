@@ -1,6 +1,7 @@
 import { statementsOf } from '../../book/command-lines.ts';
 import { codeSpansOf } from '../../book/exercises/hints.ts';
 import { commandPattern } from '../../book/exercises/patterns.ts';
+import { lastKeyOf } from '../../history/operation.ts';
 import { formatValue } from '../../lang/format.ts';
 import { findSystem } from '../../systems/index.ts';
 import type { Requests } from '../../view/cluster/stage-actions.ts';
@@ -97,14 +98,21 @@ export function commandsToTry(reading: ReaderState): readonly string[] {
 }
 
 /** A write of a new value, and a read. */
-export function requestsFor({ overview: { system }, operations }: ClusterSnapshot): Requests | undefined {
+export function requestsFor({ overview: { system }, operations, rows }: ClusterSnapshot): Requests | undefined {
   const specs = findSystem(system)?.operations ?? [];
   // A system without plain keys, such as Kubernetes, lists its own write and read first.
   const [write, read] = specs;
-  if (!specs.some(({ verb }) => verb === 'set')) return write && read && { write: write.example, read: read.example };
-  const key = operations.at(-1)?.key ?? 'x';
-  const used = new Set(operations.map(({ value }) => String(value)));
+  const set = specs.find(({ verb }) => verb === 'set');
+  if (set === undefined) return write && read && { write: write.example, read: read.example };
+
+  const key = lastKeyOf(operations) ?? 'x';
+  // Where a key has one type, `set` is refused on a counter or a set.
+  const typeOf = (kind: string): string | undefined => specs.find(({ verb }) => verb === kind)?.valueType;
+  const type = typeOf(rows.findLast((row) => row.key === key && typeOf(row.kind) !== undefined)?.kind ?? 'set');
+  const { verb } = (type === set.valueType ? set : specs.find(({ valueType }) => valueType === type)) ?? set;
+
+  const used = new Set([...operations, ...rows].map(({ value }) => String(value)));
   let value = 1;
   while (used.has(String(value))) value++;
-  return { write: `set ${formatValue(key)} ${value}`, read: `read ${formatValue(key)}` };
+  return { write: `${verb} ${formatValue(key)} ${value}`, read: `read ${formatValue(key)}` };
 }

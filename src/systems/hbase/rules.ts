@@ -135,6 +135,7 @@ export const rules = defineRules({
     caption: null,
   },
   editLost: {
+    playTopic: 'lost data',
     effect: 'dropped',
     template: 'the write was missing from the WAL that {server:node} recovered',
     summary: 'the write was missing from the write-ahead log that {server:node} recovered',
@@ -158,9 +159,12 @@ export const rules = defineRules({
     '{node:each} closed the old WAL file, so that the previous owner could no longer write to it (fencing)',
     'detected',
   ),
-  restarted: captionOnly(
-    '{server:each} aborted, dropped the region and {server?was|were} restarted, because {why}',
-    'dropped',
-  ),
+  restarted: {
+    ...captionOnly(
+      '{server:each} aborted, dropped the region and {server?was|were} restarted, because {why}',
+      'dropped',
+    ),
+    playTopic: 'failure detection',
+  },
   regionUpdated: captionOnly('{server:node} applied {change} to the region'),
 });

@@ -8,6 +8,7 @@
  * - `item`: a text or a list of texts, which merges like `each`
  * - `time`: a duration in microseconds
  * - `value`: a stored value
+ * - `row`: a row's key, as in "row carl" if a client has the same name
  * - `code`: input such as an option, in backticks
  * - `command`: one or more command numbers, as in "`heal` (command 4)"
  * - `quote`: a command's text without its number
@@ -22,6 +23,7 @@ export type PlaceholderKind =
   | 'item'
   | 'time'
   | 'value'
+  | 'row'
   | 'code'
   | 'command'
   | 'quote'

@@ -1,4 +1,5 @@
 import { runToCompletion } from '../../../core/run-to-completion.ts';
+import { lastKeyOf } from '../../../history/operation.ts';
 import { formatValue } from '../../../lang/format.ts';
 import { hasExpectation } from '../../command-lines.ts';
 import { parseGeneratedCommand } from '../../parse/fields.ts';
@@ -69,7 +70,7 @@ function findTwin(exercise: CommandExercise, near: NearMiss, open: SessionFactor
 
 /** What a reader who ignores the advice to start over might type: a read, `heal` or the solution's last command. */
 function listNextCommands({ solution }: CommandExercise, { session }: ExerciseRun): readonly CommandLine[] {
-  const key = session.operations().at(-1)?.key;
+  const key = lastKeyOf(session.operations());
   const reads = key === undefined || !session.hasCommand('read') ? [] : [`read ${formatValue(key)}`];
   return [...[...reads, 'heal'].map(parseGeneratedCommand), ...typedSingly(solution).slice(-1)];
 }
