@@ -3,14 +3,16 @@ import { codeSpansOf } from '../../book/exercises/hints.ts';
 import { commandPattern } from '../../book/exercises/patterns.ts';
 import { lastKeyOf } from '../../history/operation.ts';
 import { formatValue } from '../../lang/format.ts';
+import type { Statement } from '../../lang/statement.ts';
 import { findSystem } from '../../systems/index.ts';
 import type { Requests } from '../../view/cluster/stage-actions.ts';
+import { type ClusterOverview, isDown } from '../../view/view-model.ts';
 import { isClusterHidden } from '../controller/disclosure.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 import type { PagePart } from '../state/page-parts.ts';
 import type { ReaderState } from '../state/reader-state.ts';
 import { currentExercise, revealedParts } from '../state/reader-state.ts';
-import { shownLines } from '../state/selectors.ts';
+import { lastVisibleStep, shownLines, visibleSnapshot } from '../state/selectors.ts';
 
 // Commands to suggest to the reader. A pattern is a command with placeholders, such as `KEY`, for the reader to fill
 // in. A level is an exercise of the game in chapters/workshops/levels.md, whose questions teach commands as they go.
@@ -25,16 +27,29 @@ const NEVER_SUGGESTED: ReadonlySet<string> = new Set(['use', 'settle', 'expect']
 
 const isRun = (part: PagePart): boolean => part.kind === 'run';
 
-/** The latest command with each verb in the scene's examples, since the last `use`. */
-export function exampleCommands(reading: ReaderState): readonly string[] {
+/** True for a fault that would be refused, because it has already been injected or repaired. */
+function isRedundant({ verb, words }: Statement, { nodes }: ClusterOverview): boolean {
+  const named = nodes.filter(({ name }) => words.some(({ text }) => text === name));
+  if (verb === 'restart') return words.length === 0 && !nodes.some(isDown);
+  if (verb === 'resume') return !(named.length === 0 ? nodes : named).some(({ condition }) => condition === 'paused');
+  return ['crash', 'powerloss', 'wipe', 'pause'].includes(verb) && named.some(({ condition }) => condition !== 'up');
+}
+
+/** The latest command with each verb in the scene's examples, since the last `use`, if it applies to the cluster. */
+export function exampleCommands(
+  reading: ReaderState,
+  snapshot: ClusterSnapshot | undefined = visibleSnapshot(reading),
+): readonly string[] {
   const parts = revealedParts(reading);
-  // If the reader has gone back to an earlier example with the arrow keys, the later ones do not count.
-  const shown = reading.selectedRun === undefined ? parts : parts.slice(0, parts.indexOf(reading.selectedRun) + 1);
+  // An example after the one whose cluster is on the screen may be about another cluster.
+  const { run } = lastVisibleStep(reading);
+  const shown = run === undefined ? parts : parts.slice(0, parts.indexOf(run) + 1);
   const statements = shown.flatMap((part) => (part.kind === 'run' ? statementsOf(shownLines(reading, part)) : []));
   const current = statements.slice(statements.findLastIndex(({ verb }) => verb === 'use') + 1);
-  const latestByVerb = new Map(
-    current.filter(({ verb }) => !NEVER_SUGGESTED.has(verb)).map(({ verb, text }) => [verb, text]),
+  const useful = current.filter(
+    (command) => !NEVER_SUGGESTED.has(command.verb) && (snapshot === undefined || !isRedundant(command, snapshot.overview)),
   );
+  const latestByVerb = new Map(useful.map(({ verb, text }) => [verb, text]));
   return [...latestByVerb.values()];
 }
 
@@ -92,10 +107,18 @@ export function commandsToTry(reading: ReaderState): readonly string[] {
   if (isClusterHidden(reading)) return [...commands, ...WHILE_HIDDEN];
   const hasSeenExamples =
     revealedParts(reading).some(isRun) || reading.scenes.slice(0, reading.scene).some(({ parts }) => parts.some(isRun));
-  return [
-    ...new Set([...(hasSeenExamples && commands.length > 0 ? commands : DIAGNOSTIC_COMMANDS), ...ALWAYS_SUGGESTED]),
-  ];
+  const all = new Set([...(hasSeenExamples && commands.length > 0 ? commands : DIAGNOSTIC_COMMANDS), ...ALWAYS_SUGGESTED]);
+  const { rows = [], faults = [] } = visibleSnapshot(reading) ?? {};
+  if (rows.length + faults.length === 0) all.delete('why');
+  return [...all];
 }
+
+/** The write to suggest after one that only a counter or a set accepts. */
+const TYPED_WRITES: ReadonlyMap<string, string> = new Map([
+  ['add', 'add'],
+  ['append', 'append'],
+  ['remove', 'append'],
+]);
 
 /** A write of a new value, and a read. */
 export function requestsFor({ overview: { system }, operations, rows }: ClusterSnapshot): Requests | undefined {
@@ -107,9 +130,8 @@ export function requestsFor({ overview: { system }, operations, rows }: ClusterS
 
   const key = lastKeyOf(operations) ?? 'x';
   // Where a key has one type, `set` is refused on a counter or a set.
-  const typeOf = (kind: string): string | undefined => specs.find(({ verb }) => verb === kind)?.valueType;
-  const type = typeOf(rows.findLast((row) => row.key === key && typeOf(row.kind) !== undefined)?.kind ?? 'set');
-  const { verb } = (type === set.valueType ? set : specs.find(({ valueType }) => valueType === type)) ?? set;
+  const lastWrite = rows.findLast((row) => row.key === key && row.kind !== 'read');
+  const verb = (set.valueType && TYPED_WRITES.get(lastWrite?.kind ?? '')) ?? 'set';
 
   const used = new Set([...operations, ...rows].map(({ value }) => String(value)));
   let value = 1;
