@@ -43,14 +43,21 @@ function findProblem(session: SessionApi, command: string): Problem | undefined 
   return step.done ? step.reply.problem : undefined;
 }
 
+/** Each command is tried once for each state of the nodes and the network, with and without a history. */
 async function findRefusals(reader: HeadlessReader, tried: Set<string>): Promise<readonly string[]> {
+  const { overview, rows = [] } = headerSnapshot(reader.state).snapshot ?? {};
+  const nodes = overview?.nodes.map(({ name, condition }) => [name, condition]);
+  const situation = JSON.stringify([overview?.system, overview?.settings, overview?.sides, nodes, rows.length > 0]);
+  const commands = listSuggestions(reader).filter(
+    (command) => !PLACEHOLDER.test(command) && !BOOK_COMMANDS.includes(command) && !tried.has(situation + command),
+  );
+  if (commands.length === 0) return [];
+
   const session = await reader.promptSession();
-  const script = session.script();
-  return listSuggestions(reader).flatMap((command) => {
-    if (PLACEHOLDER.test(command) || BOOK_COMMANDS.includes(command) || tried.has(script + command)) return [];
-    tried.add(script + command);
+  const { scenes, scene } = reader.state.reading;
+  return commands.flatMap((command) => {
+    tried.add(situation + command);
     const problem = findProblem(session, command);
-    const { scenes, scene } = reader.state.reading;
     return problem === undefined ? [] : [`${scenes[scene].title}: ${command}: ${problem}`];
   });
 }
@@ -71,6 +78,19 @@ it.each([...book, ...workshops].map((lesson) => [lesson.slug, lesson] as const))
       await reader.finishPlayback();
     }
     expect(tried.size).toBeGreaterThan(0);
-    if (refusals.length) console.log(refusals.join('\n'));
+    expect(refusals).toEqual([]);
   },
 );
+
+it.each([
+  ['use postgres; begin; set job 1', 'set job 2'],
+  ['use mysql; set x 1; begin; read job for=update; commit', 'set job 2'],
+  ['use cassandra; add n 5', 'add n 1'],
+  ['use riak datatype=set; append cart milk', 'append cart 1'],
+  ['use zookeeper; lock job; set paid 1 @bank', 'set job 2'],
+])('after "%s", the button for a write is "%s"', async (line, write) => {
+  const reader = new HeadlessReader(book);
+  await reader.type(line);
+  expect(commandButtonsFor(reader.state)[0]).toBe(write);
+  expect(await findRefusals(reader, new Set())).toEqual([]);
+});
