@@ -39,10 +39,9 @@ export function renderWriteStatus(
   // Replica counts and blocked clients would also reveal the answer to the open question.
   if (hideOutcome) return keepWhatFits(tracked.map(describeAcknowledgement), ROW_WIDTH);
   const waiting = overview.waits.map(
-    (wait): Line => [wait.client === 'you' ? 'You are ' : `${wait.client} is `, describeWait(wait, overview), '.'],
+    (wait): Line => [wait.client === 'you' ? 'You are ' : `${wait.client} is `, describeWait(wait, overview), wait.isUnblocked === true ? ': type "wait".' : '.'],
   );
-  const advice = overview.waits.some(({ isUnblocked }) => isUnblocked) ? [['Type "wait" for the result.']] : [];
-  const others = [...renderPodCounts(overview), ...waiting, ...advice];
+  const others = [...renderPodCounts(overview), ...waiting];
 
   // Losses come first, so that they are the last to be left out for lack of room.
   const sentences = tracked.map((status) =>
