@@ -15,7 +15,9 @@ import { readerAt } from './headless-reader.ts';
 /** Runs the commands as the book and the page do. Returns the last one's output, and the status lines of a shared link. */
 function runInSandbox(script: string) {
   const session = openSession();
-  const results = script.split('; ').map((line) => runToCompletion(runReaderLine(session, line, { trackedWrites: [] })));
+  const results = script
+    .split('; ')
+    .map((line) => runToCompletion(runReaderLine(session, line, { trackedWrites: [] })));
   expect(results.flatMap(({ problem }) => problem ?? [])).toEqual([]);
   const { blocks } = results.at(-1);
   return {
@@ -39,6 +41,7 @@ describe('a short result', () => {
     [`${BLOCKED}; settle`, 'not settled after 1 h; still waiting for an operation'],
     [`${BLOCKED}; ana: commit; settle`, expect.stringMatching(/free, after .*\nreplicas converged$/)],
     ['use postgres; mara: begin; mara: set carl 1; carl: set carl 2', 'waiting for row carl, locked by mara'],
+    ['use postgres; mara: begin; mara: set carl 1; carl: set carl 2; why', expect.stringContaining('lock on row carl')],
     [
       'use mysql; ana: begin; ana: set x 1; bo: set x 2 &; wait 1m',
       expect.stringMatching(/^bo: set x 2 +failed, after 50 s\n.*Lock wait timeout/),
@@ -54,7 +57,10 @@ describe('the status line', () => {
     [`${BLOCKED}; ana: rollback`, [UNBLOCKED]],
     [`${BLOCKED}; ana: commit; wait`, []],
     [`${BLOCKED}; cy: set job cy; ana: commit`, [UNBLOCKED, 'cy is waiting for job, locked by bo.']],
-    ['use postgres; ana: begin; ana: set x 1; bo: read y; delay bo a 1s; bo: set x 2', ['bo is waiting for x, locked by ana.']],
+    [
+      'use postgres; ana: begin; ana: set x 1; bo: read y; delay bo a 1s; bo: set x 2',
+      ['bo is waiting for x, locked by ana.'],
+    ],
     [
       'use postgres synchronous_standby_names=b; crash b; ana: begin; ana: set x 1; bo: set x 2; ana: rollback; wait 1s',
       ['bo is waiting for a result.'],
@@ -100,7 +106,7 @@ it.each([
 ])('a refused command does not solve %s: %s', async (name, script) => {
   const reader = await readerAt(name);
   for (const line of script.split('; ')) await reader.type(line);
-  expect(reader.state.panel.log).toHaveLength(script.split('; ').length);
+  expect((await reader.promptSession()).script()).toContain(script.replaceAll('; ', '\n'));
   expect(reader.screen).toMatch(/^ +· /m);
   expect(reader.screen).not.toContain('SOLVED');
 });

@@ -27,7 +27,9 @@ const BOOK_COMMANDS = ['reset', 'hint', 'undo'];
 function listSuggestions({ state }: HeadlessReader): readonly string[] {
   const { snapshot } = headerSnapshot(state);
   const isLevel = hasLevelLayout(state);
-  const listed = isLevel ? levelCommands(state.reading) : [...commandButtonsFor(state), ...commandsToTry(state.reading)];
+  const listed = isLevel
+    ? levelCommands(state.reading)
+    : [...commandButtonsFor(state), ...commandsToTry(state.reading)];
   if (snapshot === undefined) return commandButtonsFor(state);
   const model = buildStageModel(snapshot.overview, diagramOptions(state, snapshot));
   const requests = isLevel ? levelRequests(state.reading, snapshot) : requestsFor(snapshot);

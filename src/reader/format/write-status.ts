@@ -39,7 +39,11 @@ export function renderWriteStatus(
   // Replica counts and blocked clients would also reveal the answer to the open question.
   if (hideOutcome) return keepWhatFits(tracked.map(describeAcknowledgement), ROW_WIDTH);
   const waiting = overview.waits.map(
-    (wait): Line => [wait.client === 'you' ? 'You are ' : `${wait.client} is `, describeWait(wait, overview), wait.isUnblocked === true ? ': type "wait".' : '.'],
+    (wait): Line => [
+      wait.client === 'you' ? 'You are ' : `${wait.client} is `,
+      describeWait(wait, overview),
+      wait.isUnblocked === true ? ': type "wait".' : '.',
+    ],
   );
   const others = [...renderPodCounts(overview), ...waiting];
 

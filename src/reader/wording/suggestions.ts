@@ -47,7 +47,8 @@ export function exampleCommands(
   const statements = shown.flatMap((part) => (part.kind === 'run' ? statementsOf(shownLines(reading, part)) : []));
   const current = statements.slice(statements.findLastIndex(({ verb }) => verb === 'use') + 1);
   const useful = current.filter(
-    (command) => !NEVER_SUGGESTED.has(command.verb) && (snapshot === undefined || !isRedundant(command, snapshot.overview)),
+    (command) =>
+      !NEVER_SUGGESTED.has(command.verb) && (snapshot === undefined || !isRedundant(command, snapshot.overview)),
   );
   const latestByVerb = new Map(useful.map(({ verb, text }) => [verb, text]));
   return [...latestByVerb.values()];
@@ -107,7 +108,10 @@ export function commandsToTry(reading: ReaderState): readonly string[] {
   if (isClusterHidden(reading)) return [...commands, ...WHILE_HIDDEN];
   const hasSeenExamples =
     revealedParts(reading).some(isRun) || reading.scenes.slice(0, reading.scene).some(({ parts }) => parts.some(isRun));
-  const all = new Set([...(hasSeenExamples && commands.length > 0 ? commands : DIAGNOSTIC_COMMANDS), ...ALWAYS_SUGGESTED]);
+  const all = new Set([
+    ...(hasSeenExamples && commands.length > 0 ? commands : DIAGNOSTIC_COMMANDS),
+    ...ALWAYS_SUGGESTED,
+  ]);
   const { rows = [], faults = [] } = visibleSnapshot(reading) ?? {};
   if (rows.length + faults.length === 0) all.delete('why');
   return [...all];
