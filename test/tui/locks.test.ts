@@ -101,7 +101,7 @@ it.each([
   ['fine-print/eight-left', 'ana: cas left 10 9; crash a b c; ben: cas left 10 9; restart; wait 20s'],
   [
     'on-call/double-payout',
-    'late: set staff late @bank fence=3; crash bank; early: set staff early @bank fence=1; restart',
+    'late: set staff late fence=3 @bank; crash bank; early: set staff early fence=1 @bank; restart',
   ],
 ])('a refused command does not solve %s: %s', async (name, script) => {
   const reader = await readerAt(name);
