@@ -112,8 +112,9 @@ export function commandsToTry(reading: ReaderState): readonly string[] {
     ...(hasSeenExamples && commands.length > 0 ? commands : DIAGNOSTIC_COMMANDS),
     ...ALWAYS_SUGGESTED,
   ]);
-  const { rows = [], faults = [] } = visibleSnapshot(reading) ?? {};
-  if (rows.length + faults.length === 0) all.delete('why');
+  // A new cluster has nothing to explain.
+  const snapshot = visibleSnapshot(reading);
+  if (snapshot?.rows.length === 0 && snapshot.faults.length === 0) all.delete('why');
   return [...all];
 }
 
