@@ -100,7 +100,7 @@ export class LabRun {
   /** Checks the whole history. A broken guarantee says more than the symptom that ended the run. */
   finish(): Violation | undefined {
     if (this.checksResults && this.violation?.check !== 'no errors')
-      this.violation = findBrokenGuarantee(this.lab, this.trial.state) ?? this.violation;
+      this.violation = findBrokenGuarantee(this.lab, this.trial.state, this.hasRestarted) ?? this.violation;
     return this.violation;
   }
 

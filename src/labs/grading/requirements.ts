@@ -1,5 +1,6 @@
 import type { Lab } from '../../book/labs.ts';
 import { checkOperations, findModel } from '../../checkers/index.ts';
+import { readYourWrites } from '../../checkers/sessions/read-your-writes.ts';
 import { maxOf, sum } from '../../core/arrays.ts';
 import type { Value } from '../../core/client-value-types.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
@@ -33,8 +34,15 @@ export interface Violation {
   readonly expectation?: string;
 }
 
+/** Whether a node restarted in a period. */
+export type RestartTest = (node: MachineId, fromUs: number, toUs: number) => boolean;
+
 /** The guarantee is `no stale read`, or a model of `check`. Both forbid reading a value that nobody wrote. */
-export function findBrokenGuarantee({ guarantee, available }: Lab, state: SessionState): Violation | undefined {
+export function findBrokenGuarantee(
+  { guarantee, available }: Lab,
+  state: SessionState,
+  hasRestarted: RestartTest,
+): Violation | undefined {
   if (guarantee === undefined) return undefined;
   const operations = operationHistoryOf(state);
   const reads = operations.filter(({ effect, status }) => effect === 'read' && status === 'ok');
@@ -50,13 +58,14 @@ export function findBrokenGuarantee({ guarantee, available }: Lab, state: Sessio
     if (stale !== undefined) return { check: guarantee, ...describeStaleRead(operations, stale), op: stale.id };
     return available === 'healthy' ? findReplacedValue(guarantee, operations, reads) : undefined;
   }
-  return findModelViolation(guarantee, available, operations);
+  return findModelViolation(guarantee, available, operations, hasRestarted);
 }
 
 function findModelViolation(
   guarantee: string,
   available: Lab['available'],
   operations: readonly Operation[],
+  hasRestarted: RestartTest,
 ): Violation | undefined {
   const model = assertDefined(findModel(guarantee), 'a lab names a model');
   // A store that always answers owes nothing to a client that moves, so each node has sessions of its own.
@@ -68,6 +77,13 @@ function findModelViolation(
   if (verdict.valid !== false) return undefined;
 
   const witness = (verdict.witness ?? []).flatMap((row) => operations[row] ?? []);
+  const forgotten =
+    guarantee === readYourWrites.name ? findForgottenRead(operations, witness, hasRestarted) : undefined;
+  if (forgotten !== undefined) {
+    const others = operations.filter((operation) => operation !== forgotten);
+    return findModelViolation(guarantee, available, others, hasRestarted);
+  }
+
   // The report points at the last operation of the witness whose result revealed a value. 0 means that there is none.
   const observers = witness.filter(({ effect, status }) => effect !== 'write' && status !== 'unknown');
   const op = maxOf(
@@ -82,6 +98,25 @@ function findModelViolation(
   const reason = hasCas || hasRepeat ? describeContradiction(witness) : verdict.reason;
   const named = witness.map(({ id }) => id);
   return { check: guarantee, reason: reason ?? `the history is not ${guarantee}`, named, ...(op === 0 ? {} : { op }) };
+}
+
+/**
+ * To `check`, a write replaces whatever its client has read. A lab asks that only if the node has not restarted in
+ * between, because a power loss may erase a value that was read. Finds a read of the counterexample that is excused so.
+ * The last read is the one that shows the violation, and is never excused.
+ */
+function findForgottenRead(
+  operations: readonly Operation[],
+  witness: readonly Operation[],
+  hasRestarted: RestartTest,
+): Operation | undefined {
+  const earlierReads = witness.filter(({ effect }) => effect === 'read').slice(0, -1);
+  return earlierReads.find(({ client, node, key, callUs, returnRank }) => {
+    const isOwnWrite = (write: Operation): boolean =>
+      mayHaveWritten(write, key) && write.status === 'ok' && write.client === client && write.node === node;
+    const nextWrite = operations.find((write) => isOwnWrite(write) && write.callRank > returnRank);
+    return nextWrite !== undefined && hasRestarted(node, callUs, nextWrite.returnUs);
+  });
 }
 
 const countWrites = (operations: readonly Operation[], { key, value }: Operation): number =>
@@ -167,9 +202,6 @@ function findReplacedValue(
 /** The history has no value for a counter that is 0. */
 export const displayRead = ({ write }: Lab, value: Value): string =>
   displayValue(write === 'add' ? (value ?? 0) : value);
-
-/** Whether a node restarted in a period. */
-export type RestartTest = (node: MachineId, fromUs: number, toUs: number) => boolean;
 
 const divergenceAt = (read: Operation, reason: string): Violation => ({
   check: 'convergence',
