@@ -25,7 +25,7 @@ export function noteAgreedValues(state: SessionState, n: OpId, ownKey?: string):
 }
 
 function findAgreedValue(state: SessionState, key: string): string | null | undefined {
-  for (const write of state.followedWrites.toReversed()) {
+  for (const write of [state.lastForgottenWrites.get(key) ?? [], state.followedWrites].flat().reverse()) {
     const { operation } = write;
     if (operation.key !== key) continue;
 
