@@ -2,11 +2,11 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { listLabs } from '../../src/book/labs.ts';
 import { RANDOM_RUNS } from '../../src/labs/grading/grade.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
+import { isReleaseRun } from '../harness/run-counts.ts';
 
 // Each lab's own solution is graded by the built program, with all its random runs. A grader that is too strict may
 // reject it in only one run of thousands.
 
-const isReleaseRun = process.env['RELEASE_COUNTS'] === '1';
 const SEED_OPTIONS = isReleaseRun ? ['', '--seed=2', '--seed=3'] : [''];
 
 const place = new CliWorkspace();
