@@ -7,7 +7,7 @@ import { loadExportInput } from '../../src/frontends/export/load-input.ts';
 import { renderSceneSvg } from '../../src/frontends/export/scene-svg.ts';
 import { memoize } from '../harness/memoize.ts';
 import { listProjectFiles } from '../harness/project-files.ts';
-import { isReleaseRun } from '../harness/run-counts.ts';
+import { isReleaseRun, sampleOf } from '../harness/run-counts.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { readProjectFile } from '../harness/transcripts.ts';
 import { parse, verifiedHandout } from './helpers.ts';
@@ -37,7 +37,7 @@ describe.each(workshopFiles)('%s', (file) => {
 });
 
 // Every format finds its failures by rendering the page, so a chapter needs that once. Its handout is verified below.
-describe.each(chapterFiles)('%s', (file) => {
+describe.each(sampleOf(chapterFiles))('%s', (file) => {
   it('exports as .html without failures', () => expectExport(file, '.html'));
 
   it('has a recording and a picture', () => {
