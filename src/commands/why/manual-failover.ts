@@ -11,8 +11,6 @@ import { parseCommands } from './edit-statement.ts';
 // tells the other nodes of a promotion. After `promote b`, b is the *promoted* node. The *replaced* leader, a, still takes
 // writes, and c is a *stray*, which still replicates from a until `follow c b` *reattaches* it.
 
-export { leaderTermOf, listLeadersOf };
-
 export function listRunningServers({ servers, world }: SessionState): readonly MachineId[] {
   return [...servers.keys()].filter((node) => world.machines[node]?.up === true);
 }
