@@ -1,6 +1,6 @@
 import { listProjectFiles } from './project-files.ts';
 
-/** `.ci/run` runs these, in this order. */
+/** `.ci/run` runs each of these. */
 export const PROJECT_NAMES = ['quick', 'process', 'terminal', 'random'] as const;
 type ProjectName = (typeof PROJECT_NAMES)[number];
 

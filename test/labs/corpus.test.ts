@@ -3,7 +3,7 @@ import { listLabs } from '../../src/book/labs.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { RANDOM_RUNS } from '../../src/labs/grading/grade.ts';
 import { registerLearnerSystem } from '../../src/systems/index.ts';
-import { countFor, isThoroughMode } from '../harness/run-counts.ts';
+import { countFor, isThoroughMode, sampleOf } from '../harness/run-counts.ts';
 import { executeLine } from '../harness/session-scripts.ts';
 import { grade, readCorpus } from './helpers.ts';
 import { listMutants } from './mutants.ts';
@@ -88,7 +88,7 @@ describe.each(listLabs())('the lab $name', ({ name, starter, solution, hints }) 
     expect(hints).toHaveLength(name === 'raft' ? 5 : 3);
   });
 
-  it.each(readCorpus(name))('grades $title', ({ title, isRight, source }) => {
+  it.each(sampleOf(readCorpus(name)))('grades $title', ({ title, isRight, source }) => {
     for (const seed of SEEDS)
       if (isRight) expect(grade(name, source, RUNS_OF_A_PASS, seed)).toMatchObject({ passed: true });
       else expect(expectShortFailure(name, source, seed, LONGER_SCRIPTS[title]).check).not.toBe('no errors');
