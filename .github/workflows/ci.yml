@@ -46,7 +46,7 @@ jobs:
     # and its package of WebKit's driver has the name that .ci/install-browsers uses.
     runs-on: ubuntu-24.04
     # At least twice what .ci/run needs on two cores.
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
         with:
