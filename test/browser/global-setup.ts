@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
@@ -14,7 +14,6 @@ declare module 'vitest' {
 export default function setup(project: TestProject): () => void {
   findChromium();
   const directory = mkdtempSync(join(tmpdir(), 'cap-tutor-browser-'));
-  writeFileSync(join(directory, 'blank.html'), '');
   project.provide('exportDirectory', directory);
   return () => rmSync(directory, { recursive: true, force: true });
 }

@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import type { BrowserContextOptions, Locator, Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { expect, inject, onTestFinished } from 'vitest';
-import { addInitScript, borrowContext, clockOf, returnContext } from './contexts.ts';
+import { launchChromium } from '../harness/chromium.ts';
 
 const CLI = fileURLToPath(new URL('../../bin/cap-tutor.js', import.meta.url));
 
@@ -58,6 +58,14 @@ export function exportChapter(markdown: string): Promise<string> {
   return exportPage(file);
 }
 
+let browser: Promise<Browser> | undefined;
+
+export async function closeBrowser(): Promise<void> {
+  const open = browser;
+  browser = undefined;
+  await (await open)?.close();
+}
+
 export interface PageOptions extends BrowserContextOptions {
   /** Runs in the page before its own script. */
   readonly initScript?: () => void;
@@ -82,7 +90,7 @@ function removeStaticTextWhenReady(): void {
 
 /** A practice round takes its seed from the time, so this fixes the date. Timers keep running. */
 export async function seedPractice(page: Page, seed = 1): Promise<void> {
-  await clockOf(page).setFixedTime(PRACTICE_TIME_MS + seed);
+  await page.clock.setFixedTime(PRACTICE_TIME_MS + seed);
 }
 
 export async function waitUntilReady(page: Page): Promise<void> {
@@ -97,7 +105,9 @@ export async function openPage(
   url: string,
   { initScript, expectedErrors, embeds, keepsStaticText = !isWholeBook(url), ...options }: PageOptions = {},
 ): Promise<Page> {
-  const context = await borrowContext({ viewport: DESKTOP, reducedMotion: 'reduce', ...options });
+  browser ??= launchChromium();
+  const context = await (await browser).newContext({ viewport: DESKTOP, reducedMotion: 'reduce', ...options });
+  context.setDefaultTimeout(60_000);
   const faults: string[] = [];
   const isOwn = (address: string): boolean =>
     /^(blob|data):/.test(address) || [url.split('#')[0], embeds].includes(address.split('#')[0]);
@@ -113,11 +123,11 @@ export async function openPage(
     if (message.type() === 'error' && !expectedErrors?.test(message.text())) faults.push(`console: ${message.text()}`);
   });
   onTestFinished(async () => {
-    await returnContext(context);
+    await context.close();
     expect(faults, 'errors and network requests').toEqual([]);
   });
-  if (!keepsStaticText) await addInitScript(context, removeStaticTextWhenReady);
-  if (initScript !== undefined) await addInitScript(context, initScript);
+  if (!keepsStaticText) await context.addInitScript(removeStaticTextWhenReady);
+  if (initScript !== undefined) await context.addInitScript(initScript);
   const page = await context.newPage();
   await page.goto(url);
   if (options.javaScriptEnabled !== false) await waitUntilReady(page);

@@ -2,7 +2,6 @@ import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { TRAVEL_MS } from '../../src/reader/playback/player.ts';
 import { seriousFindings } from './accessibility.ts';
-import { clockOf } from './contexts.ts';
 import { exportChapter, openPage, type PageOptions, PHONE, pickFromNodeMenu } from './harness.ts';
 
 const LESSON = `# Lesson
@@ -149,28 +148,28 @@ describe('the player', () => {
 
   it('starts by itself, moves a message, and then goes on to the next step', async () => {
     const page = await openScript('use etcd;set x 1', { reducedMotion: 'no-preference' });
-    await clockOf(page).install({ time: 0 });
-    await clockOf(page).pauseAt(3_600_000);
+    await page.clock.install({ time: 0 });
+    await page.clock.pauseAt(3_600_000);
     await page.locator('textarea').fill('play');
     await page.keyboard.press('Enter');
     await button(page, 'Pause').waitFor();
-    await clockOf(page).runFor(TRAVEL_MS / 2);
+    await page.clock.runFor(TRAVEL_MS / 2);
     await expect.poll(() => messagesOf(page)).toEqual(['you a moving']);
-    await clockOf(page).runFor(TRAVEL_MS);
+    await page.clock.runFor(TRAVEL_MS);
     await expect.poll(() => messagesOf(page)).toEqual(['you a delivered']);
     expect(await slider(page).inputValue()).toBe('1');
-    await clockOf(page).runFor(3000);
+    await page.clock.runFor(3000);
     await expect.poll(() => slider(page).inputValue()).toBe('2');
   });
 
   it('plays at the chosen speed, and keeps it for the next replay', async () => {
     const page = await openScript('use etcd;set x 1;play');
-    await clockOf(page).install({ time: 0 });
-    await clockOf(page).pauseAt(3_600_000);
+    await page.clock.install({ time: 0 });
+    await page.clock.pauseAt(3_600_000);
     await page.getByRole('combobox', { name: 'Speed' }).selectOption('2');
     await button(page, 'Play').click();
     await button(page, 'Pause').waitFor();
-    await clockOf(page).runFor(1500);
+    await page.clock.runFor(1500);
     await expect.poll(() => slider(page).inputValue()).toBe('2');
     await page.keyboard.press('Escape');
     await button(page, 'Replay').click();

@@ -26,14 +26,8 @@ export function findChromium(env: NodeJS.ProcessEnv = process.env): string {
   );
 }
 
-export const launchChromium = (moreArgs: readonly string[] = []): Promise<Browser> =>
+export const launchChromium = (): Promise<Browser> =>
   chromium.launch({
     executablePath: findChromium(),
-    args: [
-      '--no-sandbox',
-      '--disable-gpu',
-      '--disable-background-networking',
-      '--disable-component-update',
-      ...moreArgs,
-    ],
+    args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--disable-component-update'],
   });
