@@ -1,26 +1,20 @@
-import { ADD, APPEND, FAIL, type HistoryColumns, isRecordedRun, NEVER } from '../../history/columns.ts';
-import {
-  type ConsistencyModel,
-  combineKeyFindings,
-  type Finding,
-  type KeyFinding,
-  type Metric,
-  type MissedWrite,
-} from '../model.ts';
+import { ADD, APPEND, FAIL, type HistoryColumns, NEVER } from '../../history/columns.ts';
+import { type ConsistencyModel, combineKeyFindings, type Finding, type KeyFinding, type Metric } from '../model.ts';
 import { explainUnsourcedRead } from '../shared/explanation.ts';
 import { formatRowValue } from '../shared/format.ts';
 import { sortedUniqueRows } from '../shared/rows.ts';
 import { buildElementIndex, type ElementIndex, findLastMissingReads, NONE } from './element-index.ts';
 
-/** A key's lost elements, and the number in each other category. */
+/** The number of a key's elements in each category. */
 interface Tally {
-  readonly lost: number[];
+  lost: number;
   stale: number;
   neverRead: number;
   stable: number;
   duplicated: number;
   readonly unexpected: number;
-  /** The one that the finding reports. */
+  /** The first element of each kind, which the finding reports. */
+  firstLost: number | undefined;
   firstDuplicated: number | undefined;
 }
 
@@ -65,15 +59,7 @@ export const setFullModel: ConsistencyModel = {
       const operations = index.rowsByKey.from[k + 1] - index.rowsByKey.from[k];
       return { key: k, operations, ...judgeKey(columns, index, missed, tally, k) };
     });
-    const verdict = { ...combineKeyFindings(findings), figures: metricsOf(tallies) };
-
-    const hasWrongElement = tallies.some(({ duplicated, unexpected }) => duplicated + unexpected > 0);
-    if (verdict.valid !== false || hasWrongElement || !isRecordedRun(columns)) return verdict;
-    const toMissedWrite = (e: number): MissedWrite => ({
-      row: index.acked[e] === NONE ? index.added[e] : index.acked[e],
-      finding: lostElementFinding(columns, index, e, missed[e]),
-    });
-    return { ...verdict, missed: tallies.flatMap(({ lost }) => lost.map(toMissedWrite)) };
+    return { ...combineKeyFindings(findings), figures: metricsOf(tallies) };
   },
 };
 
@@ -89,12 +75,13 @@ function knownRanks({ ret }: HistoryColumns, { size, acked, firstRead }: Element
 function tallyElements({ keys }: HistoryColumns, index: ElementIndex, missed: Int32Array): readonly Tally[] {
   const tallies = keys.map(
     (_, k): Tally => ({
-      lost: [],
+      lost: 0,
       stale: 0,
       neverRead: 0,
       stable: 0,
       duplicated: 0,
       unexpected: index.unexpectedCount[k],
+      firstLost: undefined,
       firstDuplicated: undefined,
     }),
   );
@@ -110,7 +97,8 @@ function tallyElements({ keys }: HistoryColumns, index: ElementIndex, missed: In
     const missingRead = missed[e];
     const shown = index.lastRead[e];
     if (missingRead > shown) {
-      tally.lost.push(e);
+      tally.lost++;
+      tally.firstLost ??= e;
     } else if (shown === NONE) {
       tally.neverRead++;
     } else {
@@ -122,8 +110,7 @@ function tallyElements({ keys }: HistoryColumns, index: ElementIndex, missed: In
 }
 
 function judgeKey(columns: HistoryColumns, index: ElementIndex, missed: Int32Array, tally: Tally, k: number): Finding {
-  const { firstDuplicated } = tally;
-  const firstLost = tally.lost.at(0);
+  const { firstDuplicated, firstLost } = tally;
   if (tally.unexpected > 0) return unexpectedElementFinding(columns, index, k);
   if (firstDuplicated !== undefined) return duplicateFinding(columns, index, firstDuplicated);
   if (firstLost !== undefined) return lostElementFinding(columns, index, firstLost, missed[firstLost]);
@@ -191,7 +178,7 @@ function metricsOf(tallies: readonly Tally[]): readonly Metric[] {
     unit: 'elements',
   });
   return [
-    metric('lost', ({ lost }) => lost.length),
+    metric('lost', ({ lost }) => lost),
     metric('stale', ({ stale }) => stale),
     metric('never-read', ({ neverRead }) => neverRead),
     metric('stable', ({ stable }) => stable),

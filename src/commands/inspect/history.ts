@@ -20,7 +20,6 @@ import {
   toCheckableHistory,
   toCommandNumbers,
   validateModelApplies,
-  withEmptySets,
 } from '../check/session-history.ts';
 import { formatOperationLabel, formatOperationResult } from './operation-labels.ts';
 
@@ -69,9 +68,10 @@ export const historyCommand: Command<ExportFormat | undefined> = {
   *run(context, format) {
     const operations = operationHistoryOf(context.state);
     if (format !== undefined) {
-      const saved = withEmptySets(context.state, operations);
       const lines =
-        format === '--json' ? formatJsonHistory(saved, (node) => context.state.name(node)) : formatEdnHistory(saved);
+        format === '--json'
+          ? formatJsonHistory(operations, (node) => context.state.name(node))
+          : formatEdnHistory(operations);
       return { blocks: [{ kind: 'verbatim', lines: lines.map(escapeForTerminal) }] };
     }
 

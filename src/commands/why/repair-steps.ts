@@ -1,7 +1,6 @@
 import { unreachable } from '../../core/unreachable.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { SessionInternals } from '../../session/command.ts';
-import { leaderTermOf } from '../../session/leaders.ts';
 import type { SessionState } from '../../session/state.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { ServerStates } from '../../systems/index.ts';
@@ -11,6 +10,7 @@ import {
   demoteReplaced,
   findCurrentLeader,
   findPromoted,
+  leaderTermOf,
   listReplacedLeaders,
   listRunningServers,
   reattach,

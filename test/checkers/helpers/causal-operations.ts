@@ -30,7 +30,7 @@ export function makeOperation(
     id: 0,
     process,
     client: process,
-    node: -1,
+    node: 0,
     effect,
     key,
     value,

@@ -36,7 +36,7 @@ export function anyRegisterHistory(
         id: i + 1,
         process: `p${i}`,
         client: `p${i}`,
-        node: -1,
+        node: 0,
         effect,
         key: 'x',
         value,

@@ -1,4 +1,3 @@
-import { NO_MACHINE } from '../../../core/ids.ts';
 import { isProblem, Problem } from '../../../core/problem.ts';
 import { textWidth } from '../../../core/text-width.ts';
 import type { HistoryColumns } from '../../columns.ts';
@@ -58,7 +57,7 @@ function toOperation(
     id: i + 1,
     process: client,
     client,
-    node: NO_MACHINE,
+    node: 0,
     effect,
     key,
     value,

@@ -1,5 +1,4 @@
 import { checkOperations, findModel } from '../../../../checkers/index.ts';
-import { NO_MACHINE } from '../../../../core/ids.ts';
 import type { SeededRandom } from '../../../../core/random.ts';
 import { assertDefined } from '../../../../core/unreachable.ts';
 import type { Operation } from '../../../../history/operation.ts';
@@ -99,7 +98,7 @@ const toOperation = ({ id, client, effect, key, value, start, end }: Access): Op
   id,
   process: client,
   client,
-  node: NO_MACHINE,
+  node: 0,
   effect,
   key,
   value: value === INITIAL_VALUE ? null : value,
