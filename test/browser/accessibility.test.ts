@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { seriousFindings } from './accessibility.ts';
 import { DESKTOP, exportPage, openPage, PHONE } from './harness.ts';
 
-// read-through.test.ts audits every scene. These are the views that reading does not open.
+// read-through.test.ts audits the scenes. These are the views that reading does not open.
 
 const COMMANDS =
   'use+cassandra;set+x+1;settle;partition+c;set+x+2;read+x@c;why;diagram;history;check;crash+b;show;stats;help;nonsense';

@@ -1,5 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../harness/run-counts.ts';
 import { exportChapter, exportPage, openPage, waitUntilReady } from './harness.ts';
 
 const LAPTOP = { width: 1366, height: 768 };
@@ -43,7 +44,7 @@ async function expectEnterToGoOn(page: Page): Promise<void> {
   await expect.poll(() => positionOf(page)).not.toBe(before);
 }
 
-describe.each([LAPTOP, SMALL_PHONE])('at $width x $height', (viewport) => {
+describe.each(sampleOf([SMALL_PHONE, LAPTOP]))('at $width x $height', (viewport) => {
   async function questionAt(place: string): Promise<Page> {
     const page = await openPage(`${await exportPage()}#${place}`, { viewport });
     await scrollTo(page.locator('.choice:enabled').first());
@@ -178,16 +179,17 @@ test('no line at the prompt replaces a written answer', async () => {
 });
 
 describe('a line that is typed over a look-up', () => {
-  const lookUp = async (line: string): Promise<Page> => {
-    const page = await openPage(await exportSection(UNSCORED_GUESS));
+  const openQuestion = async (): Promise<Page> => openPage(await exportSection(UNSCORED_GUESS));
+
+  async function lookUp(page: Page, line: string): Promise<void> {
     await page.locator('.choice:enabled').first().waitFor();
     await promptOf(page).fill(line);
     await page.keyboard.press('Enter');
-    return page;
-  };
+  }
 
   test('closes a glossary entry, and reaches the prompt whole', async () => {
-    const page = await lookUp('glossary quorum');
+    const page = await openQuestion();
+    await lookUp(page, 'glossary quorum');
     await page.getByRole('dialog').waitFor();
     await page.keyboard.type('it times out');
     expect(await promptOf(page).inputValue()).toBe('it times out');
@@ -195,17 +197,21 @@ describe('a line that is typed over a look-up', () => {
     await expect.poll(() => page.locator('.choice:enabled').count()).toBe(0);
   });
 
-  test.each(['takeaways', 'progress', 'contents'])('answers nothing over %s', async (line) => {
-    const page = await lookUp(line);
-    await page.getByRole('dialog').waitFor();
-    await page.keyboard.type('2 1\n');
-    expect(await page.getByRole('dialog').innerText()).toContain('Press Esc');
-    await page.keyboard.press('Escape');
-    expect([await promptOf(page).inputValue(), await page.locator('.choice:enabled').count()]).toEqual(['', 2]);
+  test('answers nothing over the takeaways, the progress or the contents', async () => {
+    const page = await openQuestion();
+    for (const line of ['takeaways', 'progress', 'contents']) {
+      await lookUp(page, line);
+      await page.getByRole('dialog').waitFor();
+      await page.keyboard.type('2 1\n');
+      expect(await page.getByRole('dialog').innerText(), line).toContain('Press Esc');
+      await page.keyboard.press('Escape');
+      expect([await promptOf(page).inputValue(), await page.locator('.choice:enabled').count()], line).toEqual(['', 2]);
+    }
   });
 
   test('answers nothing over the player if it is a number', async () => {
-    const page = await lookUp('set y 1; play');
+    const page = await openQuestion();
+    await lookUp(page, 'set y 1; play');
     await page.locator('.player-forward').first().waitFor();
     await page.keyboard.type('2\n');
     await page.getByText('A number does nothing here').waitFor();

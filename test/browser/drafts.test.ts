@@ -85,15 +85,15 @@ const INTERRUPTIONS = {
   'a reload': reload,
 };
 
-describe.each(Object.keys(WRITING))('%s', (kind) => {
-  test.each(Object.keys(INTERRUPTIONS))('survives %s', async (interruption) => {
-    const page = await openQuestion();
-    await WRITING[kind](page);
-    await INTERRUPTIONS[interruption](page);
-    expect(await box(page).inputValue()).toBe(TEXT);
-    expect(await mainText(page)).toContain('Draft, not submitted');
-    expect((await mainText(page)).includes('Model answer')).toBe(kind === 'an edit');
-  });
+test.each(Object.keys(WRITING))('%s survives each interruption', async (kind) => {
+  const page = await openQuestion();
+  await WRITING[kind](page);
+  for (const [name, interrupt] of Object.entries(INTERRUPTIONS)) {
+    await interrupt(page);
+    expect(await box(page).inputValue(), name).toBe(TEXT);
+    expect(await mainText(page), name).toContain('Draft, not submitted');
+    expect((await mainText(page)).includes('Model answer'), name).toBe(kind === 'an edit');
+  }
 });
 
 test('a draft can be submitted after reading on, and Download names it until then', async () => {

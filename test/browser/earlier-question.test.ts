@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { ESSAY, GUESS } from '../harness/edited-lesson.ts';
-import { DESKTOP, exportChapter, openPage, SMALL_PHONE, waitUntilReady } from './harness.ts';
+import { DEVICES, exportChapter, openPage, waitUntilReady } from './harness.ts';
 
 /** A written question with key points, and a prediction in the same section. */
 const LESSON = `# Later
@@ -14,10 +14,7 @@ const ticks = (page: Page) =>
   page.getByRole('checkbox').evaluateAll((boxes: HTMLInputElement[]) => boxes.map(({ checked }) => checked));
 const expectOpenPrediction = (page: Page) => expect.poll(() => page.locator('.choice:enabled').count()).toBe(2);
 
-describe.each([
-  ['a phone', SMALL_PHONE],
-  ['a desktop', { viewport: DESKTOP }],
-])('a written question that was put off, on %s', (_, device) => {
+describe.each(DEVICES)('a written question that was put off, on %s', (_, device) => {
   async function putOff(): Promise<Page> {
     const page = await openPage(`${await exportChapter(LESSON)}#why`, device);
     await box(page).pressSequentially('\n\n');

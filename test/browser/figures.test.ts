@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { exportPage, nodeButton, openPage } from './harness.ts';
 
 it('runs fault commands from the cluster diagram by mouse and keyboard', async () => {
-  const page = await openPage(`${await exportPage()}#run=use+etcd;partition+c`);
+  const page = await openPage(`${await exportPage('split')}#run=use+etcd;partition+c`);
   const control = (name: string): Locator =>
     page.getByRole('toolbar', { name: 'Nodes and links' }).getByRole('button', { name });
   await control('heal a c').click();
@@ -20,7 +20,7 @@ it('runs fault commands from the cluster diagram by mouse and keyboard', async (
 it('draws diagrams, histories and counterexamples with every label inside the picture', async () => {
   const script =
     'use etcd;partition c;set x apple;diagram;diagram compact;read x@c level=serializable;check;read x@a;history';
-  const page = await openPage(`${await exportPage()}#run=${encodeURIComponent(script)}`);
+  const page = await openPage(`${await exportPage('split')}#run=${encodeURIComponent(script)}`);
   const figures = page.getByRole('log').getByRole('img');
   await page.getByRole('img', { name: 'History of 3 operations' }).waitFor();
   expect(await figures.count()).toBe(4);

@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { expect, inject, onTestFinished } from 'vitest';
 import { launchChromium } from '../harness/chromium.ts';
+import { sampleOf } from '../harness/run-counts.ts';
 
 const CLI = fileURLToPath(new URL('../../bin/cap-tutor.js', import.meta.url));
 
@@ -15,6 +16,12 @@ export const SMALL_PHONE = { viewport: { width: 390, height: 664 }, hasTouch: tr
 export const LAPTOP = { width: 1366, height: 650 };
 export const DESKTOP = { width: 1440, height: 900 };
 export const WITH_SIDEBAR = { width: 1680, height: 950 };
+
+/** For a test of what the page does, more than of where it draws it. The short run takes only the phone. */
+export const DEVICES = sampleOf([
+  ['a phone', SMALL_PHONE],
+  ['a desktop', { viewport: DESKTOP }],
+] as const);
 
 /** A scene with a design exercise, for a test's own lesson. */
 export const DESIGN_SCENE = `## Design
@@ -58,13 +65,8 @@ export function exportChapter(markdown: string): Promise<string> {
   return exportPage(file);
 }
 
+/** It closes when the worker exits. */
 let browser: Promise<Browser> | undefined;
-
-export async function closeBrowser(): Promise<void> {
-  const open = browser;
-  browser = undefined;
-  await (await open)?.close();
-}
 
 export interface PageOptions extends BrowserContextOptions {
   /** Runs in the page before its own script. */

@@ -1,15 +1,12 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { WEEK_1 } from '../harness/edited-lesson.ts';
-import { DESKTOP, exportChapter, exportPage, openPage, SMALL_PHONE, waitUntilReady } from './harness.ts';
+import { DEVICES, exportChapter, exportPage, openPage, SMALL_PHONE, waitUntilReady } from './harness.ts';
 
 const prompt = (page: Page) => page.getByRole('textbox', { name: 'Command', exact: true });
 const heading = (page: Page, name: string) => page.getByRole('heading', { level: 1, name });
 
-describe.each([
-  ['a phone', SMALL_PHONE],
-  ['a desktop', { viewport: DESKTOP }],
-])('on %s', (_, device) => {
+describe.each(DEVICES)('on %s', (_, device) => {
   it('a section that was looked up still asks its question', async () => {
     const url = await exportPage();
     const page = await openPage(`${url}#1.1`, device);
@@ -81,7 +78,7 @@ describe.each([
   });
 
   it('a link opens the player only if it ends in play', async () => {
-    const url = `${await exportPage()}#run=use+etcd;set+x+1;cut+a+c;settle;play`;
+    const url = `${await exportPage('split')}#run=use+etcd;set+x+1;cut+a+c;settle;play`;
     const page = await openPage(`${url};heal;read+x@c`, device);
     await page.locator('.log-command', { hasText: 'read x@c' }).waitFor();
     expect(await page.locator('.player').count()).toBe(0);

@@ -1,5 +1,6 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
+import { sampleOf } from '../harness/run-counts.ts';
 import { seriousFindings } from './accessibility.ts';
 import { exportPage, LAPTOP, nodeButton, openPage, PHONE, pickFromNodeMenu, waitUntilReady } from './harness.ts';
 
@@ -107,7 +108,7 @@ it('describes the book for link previews, and a talk only in its own words', asy
   expect(await talk.getByRole('button', { name: 'Sources' }).count()).toBe(0);
 });
 
-it.each([LAPTOP, PHONE])(
+it.each(sampleOf([PHONE, LAPTOP]))(
   'repeats the stale read of its story from the menu of a node at $width px',
   async (viewport) => {
     const page = await openPage(await exportPage(), { viewport });

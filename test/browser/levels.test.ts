@@ -1,6 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { isReleaseRun } from '../harness/run-counts.ts';
+import { sampleOf } from '../harness/run-counts.ts';
 import { seriousFindings } from './accessibility.ts';
 import {
   exportChapter,
@@ -48,7 +48,7 @@ const clippedParts = (page: Page): Promise<string[]> =>
     .map((part) => part.className || 'page')`);
 
 // phone.test.ts also solves every level on a phone.
-it.each(isReleaseRun ? [WIDE, PHONE] : [WIDE])(
+it.each(sampleOf([WIDE, PHONE]))(
   'solves every level by keyboard alone at $width px',
   { timeout: 600_000 },
   async (viewport) => {
@@ -74,22 +74,25 @@ it.each(isReleaseRun ? [WIDE, PHONE] : [WIDE])(
   },
 );
 
-it.each([LAPTOP, PHONE])('plays a level from the landing page at $width px, and keeps the result', async (viewport) => {
-  const page = await openPage(await exportPage(), { viewport });
-  await page.getByRole('link', { name: /^Play \w+ short levels/ }).click();
-  await title(page, 'Level 1 Replicas').waitFor();
-  await page.locator('textarea:focus').waitFor();
-  await page.keyboard.type('set x pear\n');
-  await page.getByText('✓ Solved.').waitFor();
-  await page.getByRole('link', { name: 'A healthy cluster' }).click();
-  await title(page, '1.1 A healthy cluster').waitFor();
-  await page.goBack();
-  await page.reload();
-  await waitUntilReady(page);
-  await title(page, 'Level 1 Replicas').waitFor();
-  await page.getByRole('button', { name: 'Contents' }).click();
-  expect(await page.getByRole('navigation', { name: 'Levels' }).innerText()).toMatch(/Replicas\s+✓ solved/);
-});
+it.each(sampleOf([PHONE, LAPTOP]))(
+  'plays a level from the landing page at $width px, and keeps the result',
+  async (viewport) => {
+    const page = await openPage(await exportPage(), { viewport });
+    await page.getByRole('link', { name: /^Play \w+ short levels/ }).click();
+    await title(page, 'Level 1 Replicas').waitFor();
+    await page.locator('textarea:focus').waitFor();
+    await page.keyboard.type('set x pear\n');
+    await page.getByText('✓ Solved.').waitFor();
+    await page.getByRole('link', { name: 'A healthy cluster' }).click();
+    await title(page, '1.1 A healthy cluster').waitFor();
+    await page.goBack();
+    await page.reload();
+    await waitUntilReady(page);
+    await title(page, 'Level 1 Replicas').waitFor();
+    await page.getByRole('button', { name: 'Contents' }).click();
+    expect(await page.getByRole('navigation', { name: 'Levels' }).innerText()).toMatch(/Replicas\s+✓ solved/);
+  },
+);
 
 it("gives a host's file the layout, in which only Skip leaves an open level", async () => {
   const page = await openPage(await exportChapter(HOSTED));

@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { seriousFindings } from './accessibility.ts';
 import { exportPage, LAPTOP, openPage } from './harness.ts';
 
-const linkTo = async (script: string): Promise<string> => `${await exportPage()}#run=${encodeURIComponent(script)}`;
+const linkTo = async (script: string): Promise<string> =>
+  `${await exportPage('split')}#run=${encodeURIComponent(script)}`;
 
 const rowsOf = async (page: Page, selector: string): Promise<readonly string[]> =>
   (await page.locator(`${selector} tbody tr`).allInnerTexts()).map((row) => row.replace(/\s+/g, ' ').trim());

@@ -1,6 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { isReleaseRun } from '../harness/run-counts.ts';
+import { sampleOf } from '../harness/run-counts.ts';
 import { seriousFindings } from './accessibility.ts';
 import { exportPage, openPage } from './harness.ts';
 import { SOLUTIONS } from './level-solutions.ts';
@@ -11,7 +11,7 @@ const SIZES = [
   { width: 390, height: 664 },
   { width: 360, height: 560 },
 ];
-const TESTED_SIZES = isReleaseRun ? SIZES : SIZES.slice(1);
+const TESTED_SIZES = sampleOf(SIZES.toReversed());
 const WITH_KEYBOARD = { width: 390, height: 350 };
 /** The height of a command and the first line of its answer. */
 const ANSWER_START = 45;
@@ -121,7 +121,7 @@ it('gives the room of an empty diagram to the exercise', async () => {
   await expectInView(page.locator('.exercise-card .part-actions'));
 });
 
-it.each(['1.1', '1.3', '1.6', '4.1', '6.3', '7.2'])(
+it.each(sampleOf(['1.1', '1.3', '1.6', '4.1', '6.3', '7.2']))(
   'leaves the result and the verdict in view after an answer in %s',
   async (section) => {
     const page = await openPage(`${await exportPage()}#${section}`, { viewport: SIZES[0] });

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../harness/run-counts.ts';
 import { seriousFindings } from './accessibility.ts';
 import { exportPage, openPage, PHONE } from './harness.ts';
 import { findLayoutFaults } from './stage-geometry.ts';
@@ -12,10 +13,10 @@ const PROJECTOR = { width: 1920, height: 1080 };
 const SIZES = [PHONE, SIDEWAYS, { width: 720, height: 420 }, FRAME, { width: 1366, height: 768 }, PROJECTOR];
 const ELECTION = 'use+etcd;set+x+1;settle;crash+a;wait+3s';
 
-/** Checks every step at every size. */
-async function expectClearSteps(page: Page): Promise<void> {
+/** Checks every step at each size. */
+async function expectClearSteps(page: Page, sizes = SIZES): Promise<void> {
   const slider = page.getByRole('slider', { name: 'Step' });
-  for (const size of SIZES) {
+  for (const size of sizes) {
     await page.setViewportSize(size);
     const count = Number(await slider.getAttribute('max'));
     for (let step = 1; step <= count; step++) {
@@ -83,7 +84,7 @@ describe('a replay', () => {
     'use+etcd;set+seat+free;partition+c;ben@c:+read+seat',
     'use+hbase;ana:+set+seat+ana;powerloss+a;ben@b:+read+seat',
   ])('has no covered or cut-off text in the playground: %s', async (commands) => {
-    await expectClearSteps(await openPage(`${await exportPage('cap-60')}#run=${commands};play`));
+    await expectClearSteps(await openPage(`${await exportPage('cap-60')}#run=${commands};play`), sampleOf(SIZES));
   });
 
   it('takes the free space of a lesson, at any size', async () => {
@@ -172,7 +173,7 @@ it.each([PHONE, { width: 1366, height: 768 }])(
   'names the sites and a cut between groups at $width px',
   async (viewport) => {
     const commands = encodeURIComponent('use etcd a b c d e net="a b | c d | e"; cut a b | c d');
-    const page = await openPage(`${await exportPage()}#run=${commands}`, { viewport });
+    const page = await openPage(`${await exportPage('split')}#run=${commands}`, { viewport });
     await page.getByRole('log').getByText('links cut between {a b} and {c d}').waitFor();
     expect(await page.locator('.cluster-sites').innerText()).toBe('sites: a b | c d | e');
     expect(await findLayoutFaults(page, '.cluster-figure')).toEqual([]);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../harness/run-counts.ts';
 import { DESKTOP, exportChapter, nodeButton, openPage, PHONE } from './harness.ts';
 
 // Keys go to whatever has the focus. `fill()` would set the focus itself, and so hide these faults.
@@ -60,10 +61,10 @@ async function openTask(options = {}, lesson = TASK) {
 const isStillOpen = (page) => button(page, 'Hint').isVisible();
 
 describe.each([
-  ['task', TASK],
-  ['exercise', EXERCISE],
-])('at an open %s', (_, lesson) => {
-  test.each([DESKTOP, NARROW])('a command arrives whole at a width of $width', async (viewport) => {
+  ['task', TASK, [DESKTOP, NARROW]],
+  ['exercise', EXERCISE, [NARROW, DESKTOP]],
+])('at an open %s', (_, lesson, viewports) => {
+  test.each(sampleOf(viewports))('a command arrives whole at a width of $width', async (viewport) => {
     const page = await openTask({ viewport }, lesson);
     const closeGlossary = async () => {
       await page.getByRole('banner').getByRole('button', { name: 'Glossary' }).click();
@@ -90,17 +91,19 @@ describe.each([
 });
 
 describe('after a click, a half-typed line', () => {
-  test.each([
-    ['set y', ' 2'],
-    ['set y 2', '.5'],
-    ['read y@', 'b'],
-    ['ro', 'llback'],
-  ])('takes its rest: "%s" and "%s"', async (start, rest) => {
+  test('takes its rest', async () => {
     const page = await openTask();
-    await page.keyboard.type(start);
-    await button(page, 'Hint').click();
-    await page.keyboard.type(`${rest}\n`);
-    await expect.poll(() => listCommands(page)).toEqual(['hint', start + rest]);
+    for (const [start, rest] of [
+      ['set y', ' 2'],
+      ['set y 2', '.5'],
+      ['read y@', 'b'],
+      ['ro', 'llback'],
+    ]) {
+      await page.keyboard.type(start);
+      await button(page, 'Hint').click();
+      await page.keyboard.type(`${rest}\n`);
+      await expect.poll(async () => (await listCommands(page)).slice(-2)).toEqual(['hint', start + rest]);
+    }
   });
 
   test('takes Backspace, and Enter returns to it without running it or showing the solution', async () => {

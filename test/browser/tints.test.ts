@@ -68,11 +68,16 @@ it('does not tint a value that a question hides', async () => {
 });
 
 it.each(['light', 'dark'] as const)(
-  'gives siblings different tints, which all pass axe-core in the %s theme',
+  'gives siblings different tints of grey, blue and violet, which all pass axe-core in the %s theme',
   async (colorScheme) => {
     const writes = Array.from({ length: TINT_COUNT }, (_, i) => `set x@${'abc'[i % 3]} v${i}`);
     const page = await openCluster('riak', `partition a | b | c; ${writes.join('; ')}`, { colorScheme });
-    expect(new Set(await coloursOf(page)).size).toBe(TINT_COUNT);
+    const colours = new Set(await coloursOf(page));
+    expect(colours.size).toBe(TINT_COUNT);
+    for (const colour of colours) {
+      const [red, green, blue] = colour.match(/\d+/g).map(Number);
+      expect(blue, colour).toBeGreaterThan(Math.max(red, green));
+    }
     // axe-core cannot judge the contrast of text that another element covers.
     await page.evaluate(
       'for (const cover of document.querySelectorAll(".node-button, .cluster-stage svg")) cover.style.display = "none"',
@@ -96,15 +101,4 @@ it('gives a scene the same tints however it was reached', async () => {
   const direct = await tintsAfter(['1.3']);
   expect(new Set(direct).size).toBe(2);
   expect(await tintsAfter(['run=use+etcd;set+y+1;set+seat+ben;settle', 'levels', '1.3'])).toEqual(direct);
-});
-
-it.each(['light', 'dark'] as const)('has only grey, blue and violet tints in the %s theme', async (colorScheme) => {
-  const writes = Array.from({ length: TINT_COUNT }, (_, i) => `set x@${'abc'[i % 3]} v${i}`);
-  const page = await openCluster('riak', `partition a | b | c; ${writes.join('; ')}`, { colorScheme });
-  const colours = new Set(await coloursOf(page));
-  expect(colours.size).toBe(TINT_COUNT);
-  for (const colour of colours) {
-    const [red, green, blue] = colour.match(/\d+/g).map(Number);
-    expect(blue, colour).toBeGreaterThan(Math.max(red, green));
-  }
 });

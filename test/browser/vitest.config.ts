@@ -8,7 +8,8 @@ export default defineConfig({
     globalSetup: ['test/browser/global-setup.ts'],
     setupFiles: ['test/browser/setup.ts'],
     isolate: false,
-    maxWorkers: 2,
+    // A test often waits for a frame or a poll, so two would leave two cores partly idle.
+    maxWorkers: 3,
     // Tests wait for conditions, so these timeouts only catch hangs, even on a busy machine.
     testTimeout: 600_000,
     hookTimeout: 600_000,

@@ -26,8 +26,13 @@ export function findChromium(env: NodeJS.ProcessEnv = process.env): string {
   );
 }
 
-export const launchChromium = (): Promise<Browser> =>
-  chromium.launch({
-    executablePath: findChromium(),
-    args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--disable-component-update'],
-  });
+const FLAGS = [
+  '--no-sandbox',
+  '--disable-gpu',
+  '--disable-background-networking',
+  '--disable-component-update',
+  // With a driver attached, V8 would parse the page's script a second time to find its line numbers.
+  '--js-flags=--no-enable-lazy-source-positions',
+];
+
+export const launchChromium = (): Promise<Browser> => chromium.launch({ executablePath: findChromium(), args: FLAGS });
