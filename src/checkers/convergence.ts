@@ -12,8 +12,8 @@ import { keysWithStringAppends } from './shared/string-appends.ts';
  * An update is any operation other than a read, a failed operation or a compare-and-set whose
  * comparison failed. D is the set of acknowledged updates of a key, and U the set with unknown
  * outcome. A process's final read is its last successful read of the key, provided it began after
- * every update in D had returned. A key without final reads is valid. Otherwise it is invalid in
- * exactly these cases:
+ * every update in D had returned and, if the history names nodes, no later read went to its node.
+ * A key without final reads is valid. Otherwise it is invalid in exactly these cases:
  * - Registers (with or without compare-and-set) and string maps. A value is settled if an update in
  *   D wrote it and no update in D began after that one returned; if D is empty, nil is settled.
  *   So is the read's agreed value, in a simulated run. A

@@ -7,6 +7,7 @@ import {
   ENQUEUE,
   GENERATE,
   type HistoryColumns,
+  isSimulatedRun,
   OK,
   OTHER,
   READ,
@@ -109,6 +110,8 @@ const OVERWRITE_BITS = bitsOf([WRITE, CAS]);
 const READ_BIT = bitsOf([READ]);
 const APPEND_BIT = bitsOf([APPEND]);
 
+const isText = (text: string | null): boolean => Number.isNaN(Number(text));
+
 function usageOf(columns: HistoryColumns): KeyUsage {
   const { count, key, effect, status, value, keys, dictionary, collections, transactions } = columns;
   if (transactions !== undefined) return transactionUsageOf(columns, transactions);
@@ -120,6 +123,8 @@ function usageOf(columns: HistoryColumns): KeyUsage {
   for (let i = 0; i < count; i++) {
     const k = key[i];
     effects[k] = effects[k] | (1 << effect[i]);
+    // In a simulated run, only a set takes an `add` of text.
+    if (effect[i] === ADD && isSimulatedRun(columns) && isText(dictionary.text(value[i]))) collection[k] = 1;
     if (effect[i] !== READ || status[i] !== OK) continue;
     if (dictionary.entries(value[i]) !== undefined) map[k] = 1;
     else if (collections && dictionary.isCollection(value[i])) collection[k] = 1;

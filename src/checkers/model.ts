@@ -27,6 +27,8 @@ export interface CheckerOptions {
    * if absent.
    */
   readonly bound?: number;
+  /** If true, a simulated run is checked without its setup and its earlier states (agreed-values.ts). */
+  readonly ignoresSetup?: boolean;
 }
 
 /** Progress reported by a running check. */
@@ -92,6 +94,12 @@ export interface Metric {
   readonly unit?: 'us' | 'operations' | 'elements' | 'versions';
 }
 
+/** A write that the last reads miss, with the finding that reports it. A later read may still return it. */
+export interface MissedWrite {
+  readonly row: number;
+  readonly finding: Finding;
+}
+
 export interface Verdict extends Finding {
   /**
    * Per-key findings in the order of `columns.keys`, for models that check keys independently. The
@@ -99,6 +107,8 @@ export interface Verdict extends Finding {
    */
   readonly keys?: readonly KeyFinding[];
   readonly figures?: readonly Metric[];
+  /** Set for a simulated run that violates an eventual model only by missing these writes. */
+  readonly missed?: readonly MissedWrite[];
 }
 
 /** A consistency model and its history checker. */

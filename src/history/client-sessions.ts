@@ -57,6 +57,19 @@ export function assignClientSessions({
   return sessions;
 }
 
+/** The return ranks of the operations during which their client invoked another. Each can change that one's session. */
+export function listOverlappedReturns({ count, process, call, ret, dictionary }: HistoryColumns): readonly number[] {
+  const lastRows = new Map<string, number>();
+  const returns: number[] = [];
+  for (let row = 0; row < count; row++) {
+    const client = clientOfProcess(dictionary.text(process[row]) ?? '');
+    const previous = lastRows.get(client);
+    if (previous !== undefined && ret[previous] > call[row]) returns.push(ret[previous]);
+    lastRows.set(client, row);
+  }
+  return returns;
+}
+
 /**
  * Chooses the session that a client's new operation joins, among those whose last operation
  * returned before `call`.

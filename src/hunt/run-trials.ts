@@ -1,4 +1,3 @@
-import { convergence } from '../checkers/convergence.ts';
 import { mapProgress } from '../core/map-progress.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { SeededRandom } from '../core/random.ts';
@@ -63,18 +62,11 @@ export function* runTrialInSteps(
   const base = clusters.setups[random.weightedIndex(clusters.weights)] as ClusterSetup;
   const setup = { ...base, seed };
   const profile = sampleProfile(random, setup, bounds, finalPhaseFor(goal));
-  const trial = startTrial(statementCache, setup, goal);
+  const trial = new Trial(statementCache, setup, MAX_EVENTS_PER_RUN);
   const monitor = new RunMonitor(goal, expectations);
   const steps = new RandomSchedule(trial, random, profile, monitor, bounds.timeUs).run();
   const outcome = yield* mapProgress(steps, () => trial.events);
   return toTrialResult(trial, outcome);
-}
-
-/** Agreed values make most models stricter, so a hunt can do without them. They also excuse a read under `convergence`. */
-function startTrial(statementCache: StatementCache, setup: ClusterSetup, { property }: HuntGoal): Trial {
-  const trial = new Trial(statementCache, setup, MAX_EVENTS_PER_RUN);
-  trial.followsWrites = property.kind === 'model' && property.model === convergence;
-  return trial;
 }
 
 /** How often a run should end by repairing its faults and settling. Some goals can be judged only after that. */
@@ -94,7 +86,7 @@ export function replayTrial(
   script: readonly string[],
   fullWaits = false,
 ): TrialResult {
-  const trial = startTrial(statementCache, setup, goal);
+  const trial = new Trial(statementCache, setup, MAX_EVENTS_PER_RUN);
   const monitor = new RunMonitor(goal, expectations);
   for (const [i, line] of script.entries()) {
     const outcome = fullWaits ? trial.execute(line) : executeMonitored(trial, monitor, line);

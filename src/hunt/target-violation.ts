@@ -1,3 +1,4 @@
+import { convergence } from '../checkers/convergence.ts';
 import { findModel, models, suggestModelName } from '../checkers/index.ts';
 import type { ConsistencyModel } from '../checkers/model.ts';
 import { isProblem, Problem } from '../core/problem.ts';
@@ -5,6 +6,7 @@ import { didYouMean } from '../core/suggest.ts';
 import { clipInput } from '../core/text.ts';
 import { parseDuration } from '../core/units.ts';
 import type { CommandContext } from '../session/command.ts';
+import { canFollowWrites } from '../session/write-fate.ts';
 import type { System } from '../systems/index.ts';
 import type { StatementCache } from './trial.ts';
 
@@ -25,8 +27,8 @@ export type HuntProperty =
       readonly line: string;
       readonly args: unknown;
       readonly subject: ExpectationSubject;
-      /** The last line of the generated script: either the failing expectation or its negation. */
-      readonly ending: string;
+      /** The last lines of the generated script, such as the failing expectation or its negation. */
+      readonly ending: readonly string[];
     };
 
 /**
@@ -82,13 +84,29 @@ export function parseHuntGoal(
     return { label: 'two leaders', property: { kind: 'leaders' }, description: 'two leaders in the same term' };
   }
   if (lower === 'diverged' || lower === 'not converged')
-    return goalOfExpectation('diverged', 'expect converged', 'diverged replicas', statementCache, expectations);
+    return goalOfExpectation(
+      'diverged',
+      'expect converged',
+      'diverged replicas',
+      ['expect not converged'],
+      statementCache,
+      expectations,
+    );
   if (lower === 'lost write' || lower === 'lost writes') return goalOfModel('lost write', 'no-lost-write');
   const not = /^not ([a-z][\w+-]*)(?:=(\S+))?$/.exec(lower);
+  if (
+    not !== null &&
+    not[2] === undefined &&
+    findModel(not[1] as string) === convergence &&
+    canFollowWrites({ system })
+  ) {
+    const ending = ['check convergence', 'expect check convergence violated'];
+    return goalOfExpectation(lower, 'expect converged', 'diverged replicas', ending, statementCache, expectations);
+  }
   if (not !== null)
     return goalOfModel(`not ${not[1]}${not[2] === undefined ? '' : `=${not[2]}`}`, not[1] as string, not[2]);
   if (/^expect /i.test(text))
-    return goalOfExpectation(text, text, `a failure of "${clipInput(text, 60)}"`, statementCache, expectations);
+    return goalOfExpectation(text, text, `a failure of "${clipInput(text, 60)}"`, [text], statementCache, expectations);
   return unknownGoalProblem(text);
 }
 
@@ -150,13 +168,13 @@ function goalOfExpectation(
   label: string,
   line: string,
   description: string,
+  ending: readonly string[],
   statementCache: StatementCache,
   expectations: ExpectationChecker,
 ): HuntGoal | Problem {
   const statement = statementCache.parse(line);
   if (isProblem(statement)) return new Problem(statement.what, statement.remedy);
   const { args } = statement;
-  const ending = label === 'diverged' ? 'expect not converged' : line;
   return {
     label,
     property: { kind: 'expect', line, args, subject: expectations.subjectOf(args), ending },

@@ -61,8 +61,6 @@ export class Trial {
   readonly durationsUs: number[] = [];
   /** The number of faults injected or repaired. */
   faults = 0;
-  /** Whether writes are followed as in a session, which is slower. The history then has agreed values. */
-  followsWrites = false;
   private readonly statementCache: StatementCache;
   private commandNumber = 1;
   private eventsLeft: number;
@@ -101,7 +99,7 @@ export class Trial {
     const { command, args } = statement;
     const fromUs = this.state.world.nowUs;
     const context = this.createContext(statement, ++this.commandNumber);
-    context.needsOutput = this.followsWrites;
+    context.needsOutput = this.state.writeFocus !== undefined;
     const end = this.finish(context, runCommand(context, command, args));
     if (end === undefined) return 'budget-exhausted';
     if (isProblem(end)) return 'refused';
@@ -167,6 +165,14 @@ export class Trial {
     this.readOnlyContext(line).collectFinished();
     this.commandNumber++;
     this.recordLine(line, world.nowUs - fromUs);
+  }
+
+  /** The state after a replay that follows the writes to these keys, as a session does. A trial itself does not. */
+  replayFollowing(keys: ReadonlySet<string>): SessionState {
+    const replay = new Trial(this.statementCache, this.setup, Number.POSITIVE_INFINITY);
+    replay.state.writeFocus = { keys, lastOp: this.n };
+    for (const line of this.lines) replay.execute(line);
+    return replay.state;
   }
 
   private recordLine(line: string, us: number): void {

@@ -1,9 +1,13 @@
 import { checkOperations } from '../checkers/index.ts';
+import type { Finding, Verdict } from '../checkers/model.ts';
 import { maxOf } from '../core/arrays.ts';
 import { isProblem } from '../core/problem.ts';
 import { unreachable } from '../core/unreachable.ts';
+import type { Operation } from '../history/operation.ts';
 import { listDefects } from '../session/defects.ts';
 import { operationHistoryOf } from '../session/history-operations.ts';
+import { isBeyondRecovery } from '../session/leaders.ts';
+import { canFollowWrites } from '../session/write-fate.ts';
 import { findPendingWork } from '../sim/idle-skip.ts';
 import type { ResultRecord } from '../view/view-model.ts';
 import type { ExpectationChecker, HuntGoal, HuntProperty } from './target-violation.ts';
@@ -135,8 +139,10 @@ export class RunMonitor {
     // histories.
     if (operations.some(({ siblings }) => siblings === true)) return 'unchecked';
 
-    const options = bound === undefined ? { steps: MAX_CHECKER_STEPS } : { steps: MAX_CHECKER_STEPS, bound };
-    const { valid, witness = [], reason } = checkOperations(model, operations, options);
+    // The rule about the setup only makes a model stricter, so a hunt can save its cost.
+    const options = { steps: MAX_CHECKER_STEPS, ignoresSetup: true, ...(bound !== undefined && { bound }) };
+    const verdict = checkOperations(model, operations, options);
+    const { valid, witness = [] } = verdict;
     if (valid !== false) return valid === true ? undefined : 'unchecked';
 
     // A read before quiescence does not prove a loss, because a later read may still see the write.
@@ -146,13 +152,25 @@ export class RunMonitor {
     );
     const endsAfterQuiescence = this.quiescentSince !== undefined && lastOp > this.quiescentSince;
     if (model.eventual === true && !endsAfterQuiescence) return 'unchecked';
+    const finding = findFinalViolation(trial, verdict, operations);
+    if (finding === undefined) return 'unchecked';
 
     const unit = model.bound === 'us' ? 'us' : '';
     const name = bound === undefined ? model.name : `${model.name}=${bound}${unit}`;
     const ending = [`check ${name}`];
     if (bound === undefined) ending.push(`expect check ${name} violated`);
-    return { reason: reason ?? `the history is not ${name}`, ending, length: trial.lines.length };
+    return { reason: finding.reason ?? `the history is not ${name}`, ending, length: trial.lines.length };
   }
+}
+
+/** As in `check`, a write that the last reads miss counts only if it is beyond recovery. */
+function findFinalViolation(trial: Trial, verdict: Verdict, operations: readonly Operation[]): Finding | undefined {
+  const { missed } = verdict;
+  if (missed === undefined || !canFollowWrites(trial.state)) return verdict;
+
+  const writes = missed.map(({ row }) => operations[row] as Operation);
+  const state = trial.replayFollowing(new Set(writes.map(({ key }) => key)));
+  return missed[writes.findIndex((write) => isBeyondRecovery(state, write))]?.finding;
 }
 
 /**
@@ -214,5 +232,5 @@ function checkExpectation(
   const finding = expectations.check(trial.readOnlyContext(line), args);
   if (isProblem(finding) || finding.held === undefined) return 'unchecked';
   if (finding.held) return undefined;
-  return { reason: finding.actual, ending: [ending], length: trial.lines.length };
+  return { reason: finding.actual, ending, length: trial.lines.length };
 }

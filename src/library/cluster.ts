@@ -1,5 +1,5 @@
 import glossary from '#data/glossary';
-import { withInitialCounterValues } from '../commands/check/session-history.ts';
+import { withEmptySets, withInitialCounterValues } from '../commands/check/session-history.ts';
 import { openSession } from '../commands/index.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { provideData } from '../core/shipped-data.ts';
@@ -127,7 +127,7 @@ function toCommandError(problem: Problem, source: string, line: number): Command
 }
 
 export function historyOf(session: Session): ClusterOperation[] {
-  const operations = withInitialCounterValues(session.state, session.operations());
+  const operations = withInitialCounterValues(session.state, withEmptySets(session.state, session.operations()));
   return formatJsonHistory(operations, (node) => session.state.name(node)).map((line, index) => ({
     ...JSON.parse(line),
     ...(operations[index]?.siblings === true ? { siblings: true } : {}),

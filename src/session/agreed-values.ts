@@ -25,9 +25,12 @@ export function noteAgreedValues(state: SessionState, n: OpId, ownKey?: string):
 }
 
 function findAgreedValue(state: SessionState, key: string): string | null | undefined {
-  for (const write of state.followedWrites.toReversed()) {
+  const latestFirst = state.followedWrites.filter(({ operation }) => operation.key === key).reverse();
+  const forgotten = state.lastForgottenWrites.get(key);
+  if (forgotten !== undefined) latestFirst.push(forgotten);
+
+  for (const write of latestFirst) {
     const { operation } = write;
-    if (operation.key !== key) continue;
 
     // If a write has failed, or has lost a conflict everywhere, an earlier one still gives the key its value.
     const status = statusOf(state, write.op);

@@ -33,7 +33,7 @@ export function* findFates(
 }
 
 /** Replays the run from the start of the cluster, without forgetting `writes`. Returns the final state. */
-function* replayFollowing(
+export function* replayFollowing(
   session: SessionInternals,
   writes: readonly Write[],
   slice: EventBudget,

@@ -273,7 +273,7 @@ describe('convergence', () => {
     expect(register(...both, 'r r x 2 @4-7', 's r x 1 @8-9')).toBe(true);
     expect(register('p w x 1', 'p w x 2', 'q r x 1')).toEqual([
       false,
-      '#3 read 1 although #2 had since written 2 and all writes had ended',
+      '#3 read 1 although #2 had written 2 between #1 and that read, and all writes had ended',
     ]);
     expect(register('p w x 1', 'q r x nil')).not.toBe(true);
     expect(register('p w x 1', 'q w x 2?', 'r r x 1', 's r x 2', 't r x 1')).toBe(true);
@@ -346,7 +346,7 @@ describe('convergence', () => {
     expect(witnessOf(convergence, 'register', ...both, 'r r x 2 @6-7', 's r x 1 @8-9')).toEqual([0, 1, 2, 3]);
     expect(summarize(convergence, 'register', 'p w x 1', 'p w x nil', 'q r x 1')).toEqual([
       false,
-      '#3 read 1 although #2 had since deleted it and all writes had ended',
+      '#3 read 1 although #2 had deleted it between #1 and that read, and all writes had ended',
     ]);
   });
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseTranscript } from '../../src/book/transcripts/transcript.ts';
 import { checkRequestedModel, listSupportedModels, resolveDataTypes } from '../../src/checkers/model-selection.ts';
-import { toCheckableHistory } from '../../src/commands/check/session-history.ts';
+import { toCheckableHistory, withEmptySets } from '../../src/commands/check/session-history.ts';
 import { isProblem } from '../../src/core/problem.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import { formatJsonRow } from '../../src/frontends/run/jsonl.ts';
@@ -24,7 +24,8 @@ import { chapterFiles } from '../harness/shipped-book.ts';
 import { systems } from '../harness/systems.ts';
 import { runJobToCompletion } from '../harness/transcripts.ts';
 
-// A saved run must get the verdict of the script's own `check`, under every model that applies.
+// A saved run must get the verdict of the script's own history, under every model that applies. The `check` command
+// gives the same, except for the eventual models, about which it asks the nodes.
 
 /** The refusals that "Rows of a run" in histories.md lists, and that only the rows of `run --json` can meet. */
 const LISTED_REFUSALS =
@@ -36,13 +37,16 @@ function verdictsOf(recorded, models) {
   return Object.fromEntries(models.map((model) => [model.name, verdictOf(model)]));
 }
 
+/** The operations that `history --json` and `history --edn` print. */
+const savedOperations = (session) => withEmptySets(session.state, session.operations());
+
 /** Ends the script, and reads its history back in each of the three ways in which it can be saved. */
 function readSavedForms(session, replies) {
   const rows = [...replies, runJobToCompletion(session.close())].flatMap((reply) => reply.rows);
   const read = (lines) => readHistory(new TextEncoder().encode(lines.join('\n')), 'rows');
   return {
     'run --json': read(rows.map((row) => formatJsonRow(row, undefined))),
-    'history --json': read(formatJsonHistory(session.operations(), (node) => session.state.name(node))),
+    'history --json': read(formatJsonHistory(savedOperations(session), (node) => session.state.name(node))),
     'history()': parseHistoryInput(historyOf(session), undefined, 'rows'),
   };
 }
@@ -143,6 +147,8 @@ function runSteps(session, steps) {
   );
 }
 
+const FORTY_WRITES = Array.from({ length: 40 }, (_, i) => `set k${i} 1`).join('; ');
+
 const hasViolation = (verdicts) => Object.values(verdicts ?? {}).includes(false);
 
 it("gives a random script's saved rows its own verdict, on every system", () => {
@@ -178,16 +184,24 @@ it.each([
   ['use async; set x 1; partition c; ana: set x 2; ana: read x@c', 'read-your-writes'],
   ['use async; set x 1; delete x; partition c; ana: set x 2; ana: read x@c', 'read-your-writes'],
   ['use async; set x on; partition c; ana: set x off; bo: read x@b; bo: read x@c', 'monotonic-reads'],
-  [
-    `use async; set x 1; ${Array.from({ length: 40 }, (_, i) => `set k${i} 1`).join('; ')}; partition c; ana: set x 2; ana: read x@c`,
-    'read-your-writes',
-  ],
+  [`use async; set x 1; ${FORTY_WRITES}; partition c; ana: set x 2; ana: read x@c`, 'read-your-writes'],
   ['use couchdb a b; ben@b: set seat ben; ana@a: set seat ana', 'linearizable'],
   ['use couchdb a b; set x 1; replicate a b; bo@b: read x; set x 2; bo@b: delete x', 'linearizable'],
+  [
+    `use cassandra net=wan; set x 0; ${FORTY_WRITES}; settle; partition c; ana@b: set x 1; ana: read x@c`,
+    'read-your-writes',
+  ],
+  [
+    `use mysql; set x 0; ana: begin; ana: read x; bo: set x 1; ${FORTY_WRITES}; ana: set x 2; ana: commit`,
+    'serializable',
+  ],
+  ['use mysql isolation=read-uncommitted; ana: begin; ana: set x 1; bo: read x; restart a', 'read-committed'],
+  ['use cassandra; partition c; append s milk; read s@c', 'linearizable'],
+  ['use cassandra; partition c; append s 1; read s@c', 'set-full'],
 ])('finds in every saved form that %s violates %s', (line, model) => {
   const session = openSeededSession('etcd', 1);
   expect(expectAgreement(session, executeVerbatim(session, line))[model]).toBe(false);
-  const edn = formatEdnHistory(session.operations()).join('\n');
+  const edn = formatEdnHistory(savedOperations(session)).join('\n');
   expect(check(edn, { models: model }).valid).toBe(false);
 });
 
@@ -199,13 +213,40 @@ it.each([
   expect(expectAgreement(session, executeVerbatim(session, line)).linearizable).toBe(isLinearizable);
 });
 
+it.each([
+  ['use postgresql; crash b; set x 0; partition c; ana: set x 1; ana: read x@c', 'read-your-writes'],
+  ['use redis; partition c; set x 1; read x@c; bo: delete x', 'sequential'],
+  ['use redis; partition c; cas x none 1 ttl=1s; read x@c; wait 2s', 'read-your-writes'],
+  [
+    'use postgresql net=wan; set x 5; set y 5; ana: begin; ana: read x; bo: begin; bo: set x 4; bo: set y 6; bo: commit; ana: read y; ana: commit',
+    'serializable',
+  ],
+  [
+    'use rdbms; set x 0; set y -1; ana: begin; ana: read x; bo: begin; bo: add x 4; bo: add y 6; bo: commit; ana: read y; ana: commit',
+    'serializable',
+  ],
+])('finds in every JSON form that %s violates %s', (line, model) => {
+  const session = openSeededSession('etcd', 1);
+  expect(expectAgreement(session, executeVerbatim(session, line))[model]).toBe(false);
+});
+
+it.each([
+  ['use cassandra; partition c; set x 1; bo@c: read x; heal; settle; cy@c: read x', true],
+  ['use cassandra; partition c; set x 1; bo@c: read x; heal; settle', false],
+  [`use cassandra; ${'add n 999999999999999; '.repeat(12)}read n`, 'undecided'],
+])('judges the convergence of the saved rows of %s by the last reads', (line, valid) => {
+  const session = openSeededSession('etcd', 1);
+  expect(expectAgreement(session, executeVerbatim(session, line)).convergence).toBe(valid);
+});
+
 describe('a saved run with a setup', () => {
   const session = openSeededSession('async', 1);
   executeVerbatim(session, 'set x 1; partition c; ana: set x 2; ana: read x@c');
-  const withAgreed = (agreed) => historyOf(session).map((row, i) => (i === 0 ? row : { ...row, agreed }));
+  const withAgreed = (agreed) =>
+    historyOf(session).map((row, i) => (i === 0 ? row : { ...row, node: undefined, agreed }));
   const judge = (rows) => check(rows, { models: 'read-your-writes' }).valid;
 
-  it('keeps the verdict of a plain history if it has no agreed values', () => {
+  it('keeps the verdict of a plain history if it has neither nodes nor agreed values', () => {
     expect([undefined, null, '1', 1].map((agreed) => judge(withAgreed(agreed)))).toEqual([true, true, false, false]);
   });
 

@@ -5,7 +5,9 @@ import { propertyRuns } from '../harness/run-counts.ts';
 import { executeVerbatim, openSeededSession } from '../harness/session-scripts.ts';
 import { anyScript, hasSerialOrder, misread } from './unknown-sums-judge.ts';
 
-const verdictOf = (name, operations) => checkOperations(findModel(name), operations, { steps: 2_000_000 }).valid;
+/** The judge does not put the setup first. */
+const verdictOf = (name, operations, ignoresSetup = true) =>
+  checkOperations(findModel(name), operations, { steps: 2_000_000, ignoresSetup }).valid;
 
 it('agrees with a brute-force judge on SQL scripts with unknown increments', () => {
   const counts = { valid: 0, invalid: 0 };
@@ -13,6 +15,7 @@ it('agrees with a brute-force judge on SQL scripts with unknown increments', () 
     fc.property(anyScript, fc.nat(100), (script, choice) => {
       const session = openSeededSession('rdbms', 1);
       executeVerbatim(session, script);
+      expect(verdictOf('serializable', session.operations(), false)).toBe(true);
       for (const operations of [session.operations(), misread(session.operations(), choice)]) {
         const isStrict = hasSerialOrder(operations, { realTime: true });
         expect(verdictOf('strict-serializable', operations)).toBe(isStrict);

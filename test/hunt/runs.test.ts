@@ -177,14 +177,20 @@ describe('goals that require a healthy, quiescent cluster', () => {
     const early = ['set x v1 @b &', 'wait 400us', 'read x'];
     expect(violates('stale read', 'cassandra', early)).toBe(true);
     expect(violates('lost write', 'cassandra', early)).toBe(false);
-    const lost = ['set x v1', 'powerloss a', 'restart', 'settle', 'read x'];
+    const lost = ['set x v1', 'powerloss a b c', 'restart', 'settle', 'read x'];
     expect(violates('lost write', 'cassandra', lost)).toBe(true);
     expect(violates('lost write', 'cassandra', lost.toSpliced(3, 1))).toBe(false);
   });
 
-  it.each(['not no-lost-write', 'not convergence'])('%s needs a read after settling', (goal) => {
-    expect(violates(goal, 'cassandra', ['set x v1 @b &', 'wait 400us', 'read x @b', 'read x'])).toBe(false);
-    expect(violates(goal, 'cassandra', ['set x v1', 'powerloss a', 'restart', 'settle', 'read x'])).toBe(true);
+  it.each([
+    ['a', { 'not convergence': true, 'not no-lost-write': false }],
+    ['a b c', { 'not convergence': false, 'not no-lost-write': true }],
+  ])('the nodes decide the eventual models after a power loss on %s', (nodes, expected) => {
+    for (const [goal, isViolated] of Object.entries(expected)) {
+      expect(violates(goal, 'cassandra', ['set x v1 @b &', 'wait 400us', 'read x @b', 'read x'])).toBe(false);
+      const script = ['set x v1', `powerloss ${nodes}`, 'restart', 'settle', 'read x'];
+      expect(violates(goal, 'cassandra', script), goal).toBe(isViolated);
+    }
   });
 
   it('a stale read in a minority partition is no lost write', () => {

@@ -137,6 +137,9 @@ describe('a cluster', () => {
 });
 
 describe('check(history())', () => {
+  /** For these, the command asks the nodes, which a history lacks. */
+  const EVENTUAL_MODELS = ['convergence', 'no-lost-write', 'set-full'];
+
   const writeSkew =
     'set x 1; set y 1; begin; bob: begin; read x; bob: read y; set y 2; bob: set x 2; commit; bob: commit';
 
@@ -147,11 +150,11 @@ describe('check(history())', () => {
     ['mysql', 'set x 5; begin; add x 1; rollback; begin; add x 2; commit; begin; read x', true],
     ['redis', 'set x 5; add x -1; read x', true],
     ['kafka', 'append x a; append x b', true],
-  ])('agrees with the check command for every model: %s, %s', async (system, commands, valid) => {
+  ])('agrees with the check command for every model that is not eventual: %s, %s', async (system, commands, valid) => {
     const c = await cluster(system);
     c.run(commands);
     expect(check(c.history()).valid).toBe(valid);
-    for (const { name } of models) {
+    for (const { name } of models.filter((model) => !EVENTUAL_MODELS.includes(model.name))) {
       if (errorOf(() => c.run(`check ${name}`)) instanceof CommandError) {
         expect(() => check(c.history(), { models: name })).toThrow(/does not support/);
         continue;

@@ -1,9 +1,13 @@
 import { addToGroup } from '../../core/arrays.ts';
-import { type HistoryColumns, OK, UNKNOWN } from '../../history/columns.ts';
-import type { SessionOrder } from '../shared/reads-from.ts';
+import { type HistoryColumns, isRecordedRun, OK, UNKNOWN } from '../../history/columns.ts';
+import { computeReadsFrom, type ReadsFrom, type SessionOrder } from '../shared/reads-from.ts';
 
 /** Sentinel for a missing row, chain or edge index. */
 export const NONE = -1;
+
+/** A read from a later write of its own process is left to the checks, which report it as a cycle. */
+export const computeCausalReadsFrom = (columns: HistoryColumns): ReadsFrom =>
+  computeReadsFrom(columns, { realTime: isRecordedRun(columns), sessions: false });
 
 /**
  * The operations that took effect under a reads-from assignment, arranged in chains. A chain is one

@@ -2,10 +2,10 @@ import { mapProgress } from '../../core/map-progress.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import { type HistoryColumns, OK, UNKNOWN } from '../../history/columns.ts';
 import type { CheckProgress } from '../model.ts';
-import { computeReadsFrom, computeSessionOrder, enumerateReadsFrom } from '../shared/reads-from.ts';
+import { computeSessionOrder, enumerateReadsFrom } from '../shared/reads-from.ts';
 import type { StepBudget } from '../shared/search-limits.ts';
 import { type CausalCheck, type CausalCheckResult, isRefutation, type Refutation } from './checks.ts';
-import { buildEffectiveHistory, type EffectiveHistory, NONE } from './effective-operations.ts';
+import { buildEffectiveHistory, computeCausalReadsFrom, type EffectiveHistory, NONE } from './effective-operations.ts';
 
 const REFUTATIONS_PER_YIELD = 256;
 
@@ -30,7 +30,7 @@ export function* searchReadsFrom(
   check: CausalCheck,
   budget: StepBudget,
 ): Generator<CheckProgress, ReadsFromSearchResult> {
-  const relation = computeReadsFrom(columns, { realTime: false, sessions: false });
+  const relation = computeCausalReadsFrom(columns);
   const sessions = computeSessionOrder(columns);
   const conflictRows = new Set<number>();
   const assignments = enumerateReadsFrom(relation, budget);

@@ -1,5 +1,6 @@
 import type { HistoryColumns } from '../../history/columns.ts';
-import { computeReadsFrom, NOT_A_READ, type ReadsFrom, THIN_AIR } from '../shared/reads-from.ts';
+import { NOT_A_READ, type ReadsFrom, THIN_AIR } from '../shared/reads-from.ts';
+import { computeCausalReadsFrom } from './effective-operations.ts';
 
 /**
  * The subhistory of the given ascending rows, with only the keys that they use. Event ranks are
@@ -62,7 +63,7 @@ const MAX_ROWS_WITH_ALL_SOURCES = 50;
  * violation of its own. If there are too many, a read without any gets only the most plausible.
  */
 export function withSourceWrites(columns: HistoryColumns, rows: readonly number[]): number[] {
-  const relation = computeReadsFrom(columns, { realTime: false, sessions: false });
+  const relation = computeCausalReadsFrom(columns);
   const all = new Set(rows);
   // The loop also visits the rows that it adds, which matters because a compare-and-set has a source of its own.
   for (const row of all) {
@@ -91,7 +92,7 @@ function includesSource(rows: ReadonlySet<number>, relation: ReadsFrom, reader: 
 /** Removes `rows[at]` and, transitively, every row that could have read from a removed row. */
 function removeWithReaders(columns: HistoryColumns, rows: readonly number[], at: number): number[] {
   const part = extractSubhistory(columns, rows);
-  const relation = computeReadsFrom(part, { realTime: false, sessions: false });
+  const relation = computeCausalReadsFrom(part);
   // Rows of `part`, which are indices into `rows`.
   const removed = new Set([at]);
   for (let grew = true; grew; ) {

@@ -10,7 +10,7 @@ export interface FinalKeyState {
   readonly unknown: readonly number[];
   /**
    * The row of each process's last successful read, if it began after all acknowledged updates had
-   * returned.
+   * returned, and no client has read from its node since.
    */
   readonly reads: readonly number[];
 }
@@ -21,7 +21,7 @@ export function finalKeyStates(columns: HistoryColumns): readonly FinalKeyState[
 }
 
 function finalKeyState(columns: HistoryColumns, key: number, rows: Int32Array): FinalKeyState {
-  const { effect, status, call, ret, process } = columns;
+  const { effect, status, call, ret, process, node } = columns;
   const acknowledged: number[] = [];
   const unknown: number[] = [];
   let lastUpdateReturn = 0;
@@ -34,7 +34,13 @@ function finalKeyState(columns: HistoryColumns, key: number, rows: Int32Array): 
     }
   }
   const last = new Map<number, number>();
-  for (const row of rows)
-    if (effect[row] === READ && status[row] === OK && call[row] > lastUpdateReturn) last.set(process[row], row);
-  return { key, operations: rows.length, acknowledged, unknown, reads: [...last.values()].sort((a, b) => a - b) };
+  const lastCallByNode = new Map<number | undefined, number>();
+  for (const row of rows) {
+    if (effect[row] !== READ || status[row] !== OK || call[row] <= lastUpdateReturn) continue;
+    last.set(process[row], row);
+    if (node !== undefined) lastCallByNode.set(node[row], call[row]);
+  }
+  const isRepeated = (read: number): boolean => (lastCallByNode.get(node?.[read]) ?? 0) > ret[read];
+  const reads = [...last.values()].filter((read) => !isRepeated(read)).sort((a, b) => a - b);
+  return { key, operations: rows.length, acknowledged, unknown, reads };
 }

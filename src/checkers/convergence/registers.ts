@@ -66,11 +66,10 @@ function staleReadFinding(columns: HistoryColumns, acknowledged: readonly number
       witness: [read],
       ...explainUnsourcedRead(id[read], formatRowValue(columns, read), 'written'),
     };
-  const write = describePastWrite(columns, newest);
-  const when = sources.length === 0 ? `${write} earlier` : `since ${write}`;
+  const when = sources.length === 0 ? 'earlier' : `between #${id[sources[sources.length - 1]]} and that read,`;
   return {
     valid: false,
     witness: sortedUniqueRows([...sources, newest, read]),
-    reason: `${readText} although #${id[newest]} had ${when} and all writes had ended`,
+    reason: `${readText} although #${id[newest]} had ${describePastWrite(columns, newest)} ${when} and all writes had ended`,
   };
 }

@@ -1,20 +1,26 @@
-import { ADD, APPEND, FAIL, type HistoryColumns, NEVER } from '../../history/columns.ts';
-import { type ConsistencyModel, combineKeyFindings, type Finding, type KeyFinding, type Metric } from '../model.ts';
+import { ADD, APPEND, FAIL, type HistoryColumns, isRecordedRun, NEVER } from '../../history/columns.ts';
+import {
+  type ConsistencyModel,
+  combineKeyFindings,
+  type Finding,
+  type KeyFinding,
+  type Metric,
+  type MissedWrite,
+} from '../model.ts';
 import { explainUnsourcedRead } from '../shared/explanation.ts';
 import { formatRowValue } from '../shared/format.ts';
 import { sortedUniqueRows } from '../shared/rows.ts';
 import { buildElementIndex, type ElementIndex, findLastMissingReads, NONE } from './element-index.ts';
 
-/** The number of a key's elements in each category. */
+/** A key's lost elements, and the number in each other category. */
 interface Tally {
-  lost: number;
+  readonly lost: number[];
   stale: number;
   neverRead: number;
   stable: number;
   duplicated: number;
   readonly unexpected: number;
-  /** The first element of each kind, which the finding reports. */
-  firstLost: number | undefined;
+  /** The one that the finding reports. */
   firstDuplicated: number | undefined;
 }
 
@@ -59,7 +65,15 @@ export const setFullModel: ConsistencyModel = {
       const operations = index.rowsByKey.from[k + 1] - index.rowsByKey.from[k];
       return { key: k, operations, ...judgeKey(columns, index, missed, tally, k) };
     });
-    return { ...combineKeyFindings(findings), figures: metricsOf(tallies) };
+    const verdict = { ...combineKeyFindings(findings), figures: metricsOf(tallies) };
+
+    const hasWrongElement = tallies.some(({ duplicated, unexpected }) => duplicated + unexpected > 0);
+    if (verdict.valid !== false || hasWrongElement || !isRecordedRun(columns)) return verdict;
+    const toMissedWrite = (e: number): MissedWrite => ({
+      row: index.acked[e] === NONE ? index.added[e] : index.acked[e],
+      finding: lostElementFinding(columns, index, e, missed[e]),
+    });
+    return { ...verdict, missed: tallies.flatMap(({ lost }) => lost.map(toMissedWrite)) };
   },
 };
 
@@ -75,13 +89,12 @@ function knownRanks({ ret }: HistoryColumns, { size, acked, firstRead }: Element
 function tallyElements({ keys }: HistoryColumns, index: ElementIndex, missed: Int32Array): readonly Tally[] {
   const tallies = keys.map(
     (_, k): Tally => ({
-      lost: 0,
+      lost: [],
       stale: 0,
       neverRead: 0,
       stable: 0,
       duplicated: 0,
       unexpected: index.unexpectedCount[k],
-      firstLost: undefined,
       firstDuplicated: undefined,
     }),
   );
@@ -97,8 +110,7 @@ function tallyElements({ keys }: HistoryColumns, index: ElementIndex, missed: In
     const missingRead = missed[e];
     const shown = index.lastRead[e];
     if (missingRead > shown) {
-      tally.lost++;
-      tally.firstLost ??= e;
+      tally.lost.push(e);
     } else if (shown === NONE) {
       tally.neverRead++;
     } else {
@@ -110,7 +122,8 @@ function tallyElements({ keys }: HistoryColumns, index: ElementIndex, missed: In
 }
 
 function judgeKey(columns: HistoryColumns, index: ElementIndex, missed: Int32Array, tally: Tally, k: number): Finding {
-  const { firstDuplicated, firstLost } = tally;
+  const { firstDuplicated } = tally;
+  const firstLost = tally.lost.at(0);
   if (tally.unexpected > 0) return unexpectedElementFinding(columns, index, k);
   if (firstDuplicated !== undefined) return duplicateFinding(columns, index, firstDuplicated);
   if (firstLost !== undefined) return lostElementFinding(columns, index, firstLost, missed[firstLost]);
@@ -178,7 +191,7 @@ function metricsOf(tallies: readonly Tally[]): readonly Metric[] {
     unit: 'elements',
   });
   return [
-    metric('lost', ({ lost }) => lost),
+    metric('lost', ({ lost }) => lost.length),
     metric('stale', ({ stale }) => stale),
     metric('never-read', ({ neverRead }) => neverRead),
     metric('stable', ({ stable }) => stable),

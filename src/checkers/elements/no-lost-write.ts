@@ -1,5 +1,5 @@
 import { formatCount } from '../../core/text.ts';
-import { ADD, type HistoryColumns, NEVER, OK, READ } from '../../history/columns.ts';
+import { ADD, type HistoryColumns, isRecordedRun, NEVER, OK, READ } from '../../history/columns.ts';
 import {
   type CheckProgress,
   type ConsistencyModel,
@@ -7,6 +7,7 @@ import {
   type Finding,
   type KeyFinding,
   type Metric,
+  type MissedWrite,
 } from '../model.ts';
 import { describePastWrite, formatRowValue } from '../shared/format.ts';
 import { mayHaveWritten, withEmptyStringAsNil } from '../shared/reads-from.ts';
@@ -19,6 +20,8 @@ import { buildElementIndex, type ElementIndex, findLastMissingReads, NONE } from
 interface Losses {
   readonly count: Int32Array;
   readonly finding: (Finding | undefined)[];
+  /** In a simulated run, every lost element, and the last lost write of each register. */
+  readonly missed: MissedWrite[] | undefined;
 }
 
 /**
@@ -58,7 +61,11 @@ export const noLostWrite: ConsistencyModel = {
     const hasCollections = isCollection.includes(1);
     const hasRegisters = isCollection.includes(0);
 
-    const losses: Losses = { count: new Int32Array(columns.keys.length), finding: columns.keys.map(() => undefined) };
+    const losses: Losses = {
+      count: new Int32Array(columns.keys.length),
+      finding: columns.keys.map(() => undefined),
+      missed: isRecordedRun(columns) ? [] : undefined,
+    };
     if (hasCollections) yield* findLostElements(columns, isCollection, losses);
     if (hasRegisters) yield* findLostWrites(columns, (k) => isCollection[k] === 0 && hasAppends[k] === 0, losses);
 
@@ -71,6 +78,8 @@ export const noLostWrite: ConsistencyModel = {
 
     const lost = losses.count.reduce((sum, count) => sum + count, 0);
     const figures: Metric[] = [{ name: 'lost', value: lost, unit: hasRegisters ? 'operations' : 'elements' }];
+    const { missed } = losses;
+    if (verdict.valid === false && missed !== undefined) return { ...verdict, figures, missed };
     const caveat = verdict.valid === true ? describeUnreadWrites(columns) : undefined;
     return caveat === undefined ? { ...verdict, figures } : { ...verdict, reason: caveat, figures };
   },
@@ -109,6 +118,7 @@ function* findLostWrites(
   yield { done: count >> 1, of: count };
 
   const latestSource = findLatestSources(columns, writes, lastRead);
+  const lastLost = new Map<number, number>();
   for (let i = 0; i < count; i++) {
     const k = key[i];
     const isAcknowledgedWrite = status[i] === OK && mayHaveWritten(columns, i);
@@ -118,7 +128,13 @@ function* findLostWrites(
     const isReflected = source !== NONE && ret[source] > call[i];
     if (isReflected) continue;
     losses.count[k]++;
-    losses.finding[k] = lostWriteFinding(columns, writes, i, lastRead[k]);
+    lastLost.set(k, i);
+  }
+
+  for (const [k, row] of lastLost) {
+    const finding = lostWriteFinding(columns, writes, row, lastRead[k]);
+    losses.finding[k] = finding;
+    losses.missed?.push({ row, finding });
   }
 }
 
@@ -170,6 +186,7 @@ function* findLostElements(
     const k = index.key[e];
     losses.count[k]++;
     losses.finding[k] ??= lostElementFinding(columns, index, e, missed[e]);
+    losses.missed?.push({ row: index.acked[e], finding: lostElementFinding(columns, index, e, missed[e]) });
   }
 }
 

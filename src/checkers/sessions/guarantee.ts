@@ -196,18 +196,19 @@ function* searchAssignments(
   return budget.steps < 0 ? 'undecided' : { rows, reason };
 }
 
-/** Explains a read without a possible source. Any other operation that writes its value is later in its process. */
+/** Explains a read without a possible source. Any other operation that writes its value comes too late. */
 function thinAirFinding(columns: HistoryColumns, row: number): Finding {
-  const { id, key, value } = columns;
+  const { id, key, value, process } = columns;
   const code = codeRead(columns, row);
   let later = -1;
   for (let i = 0; i < columns.count && later < 0; i++)
     if (i !== row && key[i] === key[row] && value[i] === code && isWrite(columns, i)) later = i;
   const shown = formatReadValue(columns, row);
+  const writer = process[later] === process[row] ? 'its own' : 'another';
   const explanation =
     later < 0
       ? explainUnsourcedRead(id[row], shown, 'written')
-      : { reason: `#${id[row]} read ${shown} before its own process wrote it in #${id[later]}` };
+      : { reason: `#${id[row]} read ${shown} before ${writer} process wrote it in #${id[later]}` };
   return { valid: false, witness: sortedUniqueRows([row, later]), ...explanation };
 }
 

@@ -1,4 +1,4 @@
-import { CAS, type HistoryColumns, OK, READ } from '../../history/columns.ts';
+import { CAS, type HistoryColumns, isRecordedRun, OK, READ } from '../../history/columns.ts';
 import { describeValue } from '../shared/format.ts';
 import {
   computeReadsFrom,
@@ -47,12 +47,9 @@ export function describeReadAfter(columns: HistoryColumns, row: number, earlierR
   return `#${id[row]} read ${formatReadValue(columns, row)} after #${id[earlierRead]} had read ${formatReadValue(columns, earlierRead)}`;
 }
 
-/**
- * Session guarantees ignore real time, but a read never reads from a later write of its own
- * process.
- */
+/** A read never reads from a later write of its own process. */
 export function buildSessionIndex(columns: HistoryColumns): SessionIndex {
-  const readsFrom = computeReadsFrom(columns, { realTime: false, sessions: true });
+  const readsFrom = computeReadsFrom(columns, { realTime: isRecordedRun(columns), sessions: true });
   const sessions = computeSessionOrder(columns);
   const byProcess = groupRows(sessions.sessionOf, sessions.count);
   return { columns, readsFrom, sessions, byProcess, ...linkWrites(columns, byProcess, sessions.count) };

@@ -14,10 +14,10 @@ export const quoteTypedValue = (text: string): string => (/^-?\d+(\.\d+)?$/.test
 export function describeValue(columns: HistoryColumns, key: number, code: number): string | null {
   const text = formatColumnValue(columns, key, code);
   if (!isSimulatedRun(columns) || columns.dictionary.isCollection(code)) return text;
-  if (text === null) return columns.emptyCounts?.get(columns.keys[key]) ?? null;
   // Where `NO_VALUE` stands for an initial value, no value is printed as nil.
   const hasInitialValue = (columns.initial?.[key] ?? NO_VALUE) !== NO_VALUE;
-  return hasInitialValue && code !== NO_VALUE && text === 'nil' ? null : quoteTypedValue(text);
+  const isEmpty = text === null || (hasInitialValue && code !== NO_VALUE && text === 'nil');
+  return isEmpty ? (columns.emptyCounts?.get(columns.keys[key]) ?? null) : quoteTypedValue(text);
 }
 
 /** The client or process of an operation, such as `ana` or `process 3`. */

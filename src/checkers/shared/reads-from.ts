@@ -19,8 +19,8 @@ const NO_CHOICE = -2;
 /** Extra constraints on which write of a value a read may have read from. */
 export interface ReadsFromRules {
   /**
-   * If true, a read cannot read from a write that began after it returned. Must be false for models
-   * that ignore real time.
+   * If true, a read cannot read from a write that began after it returned. A model that ignores real
+   * time sets it only for a simulated run, whose times are exact.
    */
   readonly realTime: boolean;
   /**

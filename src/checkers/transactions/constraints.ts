@@ -6,6 +6,7 @@ import { MicroOperationBuffer } from '../../history/storage/micro-operations.ts'
 import { NO_VALUE, ValueDictionary } from '../../history/value-dictionary.ts';
 import { swapInitialValue } from '../initial-values.ts';
 import type { CheckerOptions, CheckProgress, ConsistencyModel, SearchLimit, TypedHistory, Verdict } from '../model.ts';
+import { sortedUniqueRows } from '../shared/rows.ts';
 import { undecidedAt } from '../shared/search-limits.ts';
 import { formatRegisterValue } from './explain/format.ts';
 import { checkWithUnknownSums } from './unknown-sums.ts';
@@ -82,20 +83,44 @@ function* checkSteps(
   if (exact.valid === true) return exact;
 
   // A violation that needs no constraint has the better explanation, but the valid prefix may be shorter.
-  const { valid, witness = [], prefix, unplaced } = exact;
+  const { valid, prefix, unplaced } = exact;
   const validPrefix = prefix === undefined || unplaced === undefined ? {} : { prefix, unplaced };
   const plain = yield* checkAccesses();
   if (plain.valid === false) return { ...plain, ...validPrefix };
   if (valid === 'undecided') return exact;
+  const witness = withWritersFound(columns, steps, exact.witness ?? []);
   const figures = [{ name: 'no-order', value: 1 }];
   return { valid, witness, reason: explain(columns, steps, witness), figures, ...validPrefix };
 }
+
+/** A transaction that finds two exact values of a key is a counterexample by itself. This adds their writers. */
+function withWritersFound(
+  { status, ret }: HistoryColumns,
+  steps: readonly Step[],
+  witness: readonly number[],
+): readonly number[] {
+  const found = witness.length === 1 ? steps.filter(({ row, f }) => row === witness[0] && f === 'is') : [];
+  const findWriter = ({ row: reader, key, value }: Step): Step | undefined =>
+    steps.findLast(
+      (step) =>
+        step.f === 'w' &&
+        step.key === key &&
+        step.value === value &&
+        status[step.row] === OK &&
+        ret[step.row] < ret[reader],
+    );
+  return sortedUniqueRows([...witness, ...found.flatMap((step) => findWriter(step)?.row ?? [])]);
+}
+
+const withExactInitial = (columns: HistoryColumns): HistoryColumns =>
+  columns.exactInitial === undefined ? columns : { ...columns, initial: columns.exactInitial };
 
 /** In order of row and position. */
 function listSteps(columns: HistoryColumns, { from, f, key, value }: TransactionColumns): readonly Step[] {
   // The periods of a key have its name, and follow the recorded keys, so the first index of each name is kept.
   const indexOfKey = new Map(columns.keys.map((name, k) => [name, k] as const).reverse());
   const steps: Step[] = [];
+  const exact = withExactInitial(columns);
   for (const [row, code] of columns.expected.entries()) {
     for (let m = from[row]; m < from[row + 1]; m++)
       steps.push({ row, position: m - from[row] + 1, f: f[m] === READ ? 'r' : 'w', key: key[m], value: value[m] });
@@ -103,7 +128,13 @@ function listSteps(columns: HistoryColumns, { from, f, key, value }: Transaction
       const named = indexOfKey.get(name) as number;
       const k = columns.periodKey?.(row, named) ?? named;
       if (kind === 'add' && columns.status[row] === FAIL) continue;
-      steps.push({ row, position, f: kind, key: k, value: swapInitialValue(columns, k, stated) });
+      steps.push({
+        row,
+        position,
+        f: kind,
+        key: k,
+        value: swapInitialValue(kind === 'add' ? columns : exact, k, stated),
+      });
     }
   }
   return steps.sort((a, b) => a.row - b.row || a.position - b.position);
@@ -200,7 +231,7 @@ function explain(columns: HistoryColumns, steps: readonly Step[], witness: reado
   const involved = steps.filter(({ row }) => rows.has(row));
   function describe(constraint: Step): string {
     const { row, f, key } = constraint;
-    const value = formatRegisterValue(columns, key, constraint.value);
+    const value = formatRegisterValue(withExactInitial(columns), key, constraint.value);
     if (f === 'is-not')
       return `#${id[row]} found that ${keys[key]} ${value === 'no value' ? 'had a value' : `was not ${value}`}`;
     const isWrite = involved.some((step) => step.f === 'w' && givesValueOf(constraint, step));

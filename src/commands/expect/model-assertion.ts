@@ -9,7 +9,7 @@ import { operationHistoryOf } from '../../session/history-operations.ts';
 import { parseSystemOptions, ranWithOptions } from '../../session/options.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { findFirstViolation } from '../check/first-violation.ts';
-import { describeLossDisagreement } from '../check/loss-remarks.ts';
+import { describeUnnoticedLoss } from '../check/loss-remarks.ts';
 import { parseSingleModel } from '../check/model-arguments.ts';
 import { checkSessionHistorySync, type SessionVerdict } from '../check/session-history.ts';
 import type { Assertion, AssertionResult } from './assertions.ts';
@@ -72,8 +72,9 @@ function evaluateModel(
   if (verdict.valid === 'undecided')
     return { holds: false, inapplicable: true, actual: `undecided: ${verdict.reason ?? 'the step budget ran out'}` };
 
-  const actual = `${name} ${verdict.valid ? 'holds' : 'is violated'}`;
-  const hint = describeLossDisagreement(context.state, verdict);
+  const divergence = verdict.isOpen === true ? verdict.reason : undefined;
+  const actual = divergence ?? `${name} ${verdict.valid ? 'holds' : 'is violated'}`;
+  const hint = describeUnnoticedLoss(context.state, verdict);
   const isAsExpected = expectsViolation ? !verdict.valid : verdict.valid;
   const record = isAsExpected ? undefined : findReadToReport(context, verdict);
   if (record !== undefined) return { holds: false, actual, record, finding: describeRead(record, verdict, name), hint };

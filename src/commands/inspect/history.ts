@@ -20,6 +20,7 @@ import {
   toCheckableHistory,
   toCommandNumbers,
   validateModelApplies,
+  withEmptySets,
 } from '../check/session-history.ts';
 import { formatOperationLabel, formatOperationResult } from './operation-labels.ts';
 
@@ -68,10 +69,9 @@ export const historyCommand: Command<ExportFormat | undefined> = {
   *run(context, format) {
     const operations = operationHistoryOf(context.state);
     if (format !== undefined) {
+      const saved = withEmptySets(context.state, operations);
       const lines =
-        format === '--json'
-          ? formatJsonHistory(operations, (node) => context.state.name(node))
-          : formatEdnHistory(operations);
+        format === '--json' ? formatJsonHistory(saved, (node) => context.state.name(node)) : formatEdnHistory(saved);
       return { blocks: [{ kind: 'verbatim', lines: lines.map(escapeForTerminal) }] };
     }
 

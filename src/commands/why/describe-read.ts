@@ -74,7 +74,7 @@ export function findRead(
     key === read.key && effect !== 'read' && callRank < read.returnRank;
   return {
     read,
-    uncommitted: findUncommittedWrite(read, writes, statements),
+    uncommitted: findUncommittedWrite(state, read, writes, statements),
     earlier: history.findLast((other) => isRead(other) && other.key === read.key && other.returnRank < read.callRank),
     writes,
     staleWrite,
@@ -87,13 +87,18 @@ export function findRead(
 
 /** See `HistoryOfRead.uncommitted`. A transaction's statements are among the `writes` only from its `commit` on. */
 function findUncommittedWrite(
+  { transactions }: SessionState,
   read: Operation,
   writes: readonly Write[],
   statements: readonly Operation[],
 ): Operation | undefined {
-  const last = statements.findLast(
-    ({ key, effect, status, id }) => key === read.key && effect !== 'read' && status === 'ok' && id < read.id,
-  );
+  // In the history, a transaction fails when its server stops. Here, its statements count as their client saw them.
+  const open = [...transactions.map.values()].flatMap(({ parts = [] }) => parts);
+  const last = statements
+    .map((statement) => open.find(({ id }) => id === statement.id) ?? statement)
+    .findLast(
+      ({ key, effect, status, id }) => key === read.key && effect !== 'read' && status === 'ok' && id < read.id,
+    );
   if (last === undefined || last.client === read.client) return undefined;
   // For a write in a transaction, `id` is the number of the commit, and `statement` that of the command which made it.
   const isCommittedOrReplaced = writes.some(({ id, statement = id }) => statement === last.id || id > last.id);

@@ -1,7 +1,7 @@
 import type { MachineId } from '../../core/ids.ts';
 import type { Statement } from '../../lang/statement.ts';
-import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals } from '../../session/command.ts';
+import { leaderTermOf, listLeadersOf } from '../../session/leaders.ts';
 import { observePromotions } from '../../session/promotions.ts';
 import type { SessionState } from '../../session/state.ts';
 import { replicasOf } from '../../session/write-fate.ts';
@@ -10,11 +10,6 @@ import { parseCommands } from './edit-statement.ts';
 // Who leads a cluster, and which leaders an operator has replaced. Where failover is manual, as in PostgreSQL, nothing
 // tells the other nodes of a promotion. After `promote b`, b is the *promoted* node. The *replaced* leader, a, still takes
 // writes, and c is a *stray*, which still replicates from a until `follow c b` *reattaches* it.
-
-/** Zero if the node does not believe that it is the leader. */
-export function leaderTermOf(state: SessionState, node: MachineId): number {
-  return state.system.hasLeader ? (inspectNode(state, node).leaderTerm ?? 0) : 0;
-}
 
 export function listRunningServers({ servers, world }: SessionState): readonly MachineId[] {
   return [...servers.keys()].filter((node) => world.machines[node]?.up === true);
@@ -74,11 +69,6 @@ export function listFollowers(state: SessionState, leader: MachineId): readonly 
 function listRunningReplicas(state: SessionState, key: string): readonly MachineId[] {
   const replicas = replicasOf(state, key);
   return listRunningServers(state).filter((node) => replicas.includes(node));
-}
-
-/** The running leaders of a key. */
-export function listLeadersOf(state: SessionState, key: string): readonly MachineId[] {
-  return listRunningReplicas(state, key).filter((node) => leaderTermOf(state, node) > 0);
 }
 
 /** True if a running replica of the key leads, and another does not follow it. */

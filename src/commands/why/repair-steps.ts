@@ -1,6 +1,7 @@
 import { unreachable } from '../../core/unreachable.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { SessionInternals } from '../../session/command.ts';
+import { leaderTermOf } from '../../session/leaders.ts';
 import type { SessionState } from '../../session/state.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { ServerStates } from '../../systems/index.ts';
@@ -10,7 +11,6 @@ import {
   demoteReplaced,
   findCurrentLeader,
   findPromoted,
-  leaderTermOf,
   listReplacedLeaders,
   listRunningServers,
   reattach,

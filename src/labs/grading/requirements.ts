@@ -73,7 +73,7 @@ function findModelViolation(
     available === 'isolated'
       ? operations.map((each) => ({ ...each, process: withClientSuffix(each.process, `@${each.node}`) }))
       : operations;
-  const verdict = checkOperations(model, sessions, { steps: MAX_CHECKER_STEPS });
+  const verdict = checkOperations(model, sessions, { steps: MAX_CHECKER_STEPS, ignoresSetup: true });
   if (verdict.valid !== false) return undefined;
 
   const witness = (verdict.witness ?? []).flatMap((row) => operations[row] ?? []);

@@ -67,7 +67,7 @@ export function anySessionHistory({
         id: 0,
         process: `p${process}`,
         client: `p${process}`,
-        node: 0,
+        node: -1,
         effect,
         key: `k${key}`,
         value: effect === 'read' ? found : written(i),
@@ -150,7 +150,7 @@ export function anyReplicatedHistory(
         const isUnknown = unknown === 0;
         const [callRank, returnRank] = [2 * i + 1, isUnknown ? Number.POSITIVE_INFINITY : 2 * i + 2];
         return {
-          ...{ id: i + 1, process: `p${process}`, client: `p${process}`, node: 0, key: `k${key}`, value },
+          ...{ id: i + 1, process: `p${process}`, client: `p${process}`, node: -1, key: `k${key}`, value },
           ...{ effect: effect === 'cas' && !compares ? 'write' : effect, ...(compares ? { expected: found } : {}) },
           ...{ status: isUnknown ? 'unknown' : 'ok', callRank, returnRank, callUs: callRank, returnUs: returnRank },
         };
@@ -181,7 +181,7 @@ export function* allTwoProcessHistories(): Generator<readonly Operation[]> {
           ].map(({ process, effect, key, value }, i) => {
             const [callRank, returnRank] = [2 * i + 1, 2 * i + 2];
             const times = { callRank, returnRank, callUs: callRank, returnUs: returnRank };
-            return { id: i + 1, process, client: process, node: 0, effect, key, value, status: 'ok', ...times };
+            return { id: i + 1, process, client: process, node: -1, effect, key, value, status: 'ok', ...times };
           });
   }
 }

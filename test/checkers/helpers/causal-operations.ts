@@ -30,7 +30,7 @@ export function makeOperation(
     id: 0,
     process,
     client: process,
-    node: 0,
+    node: -1,
     effect,
     key,
     value,

@@ -34,7 +34,7 @@ export function buildColumns(history: readonly TestOperation[]): HistoryColumns 
   const rank = new Map(events.map(({ i, end }, position) => [2 * i + end, position + 1]));
   return operationsToColumns(
     sorted.map(({ process, effect, key, value, expected, status, compared, call, return: end }, i) => ({
-      ...{ id: i + 1, process, client: process, node: 0, effect, key, value, status },
+      ...{ id: i + 1, process, client: process, node: -1, effect, key, value, status },
       ...(expected === undefined ? {} : { expected }),
       ...(compared === true ? { compared: true } : {}),
       callRank: rank.get(2 * i) as number,

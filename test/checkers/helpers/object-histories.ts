@@ -236,7 +236,7 @@ function randomInvocation(
       id: 0 as Operation['id'],
       process,
       client: process,
-      node: 0 as Operation['node'],
+      node: -1 as Operation['node'],
       effect,
       key,
       status: 'ok',

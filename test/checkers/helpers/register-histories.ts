@@ -36,7 +36,7 @@ export function anyRegisterHistory(
         id: i + 1,
         process: `p${i}`,
         client: `p${i}`,
-        node: 0,
+        node: -1,
         effect,
         key: 'x',
         value,

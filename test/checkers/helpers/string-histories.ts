@@ -38,7 +38,7 @@ export function anyStringHistory(maxOperations: number, kind: 'any' | 'marked'):
       const callRank = 2 * (now * 10 + i);
       const returnRank = status === 'unknown' ? Number.POSITIVE_INFINITY : 2 * ((now + length) * 10 + i) + 1;
       return {
-        ...{ id: i + 1, process: `p${i}`, client: `p${i}`, node: 0, effect, key: 'x' },
+        ...{ id: i + 1, process: `p${i}`, client: `p${i}`, node: -1, effect, key: 'x' },
         value: effect === 'read' ? text || null : written,
         ...(effect === 'cas' && text !== '' ? { expected: text } : {}),
         ...(effect === 'cas' && status === 'fail' ? { compared } : {}),

@@ -3,7 +3,7 @@ import { defineBugs } from './planted-bug.ts';
 /** Bugs in the convergence, lost-write, set-full, bank and unique-id checkers. */
 export const finalStateCheckerBugs = [
   ...defineBugs({ model: 'convergence', path: 'convergence/final-reads.ts' }, [
-    ['reads count as final even if a write follows them', ' && call[row] > lastUpdateReturn)', ')'],
+    ['reads count as final even if a write follows them', ' || call[row] <= lastUpdateReturn)', ')'],
     [
       'failed operations take effect',
       ' || status[row] === FAIL || status[row] === CAS_MISMATCH) continue;',

@@ -13,6 +13,8 @@ import { systems } from '../../harness/systems.ts';
 
 const SETUP = { x: '0', y: '0' };
 const SETUP_LINES = ['set x 0', 'set y 0', 'settle'];
+/** More than the session follows. */
+const FORTY_WRITES = Array.from({ length: 40 }, (_, i) => `set k${i} 1`);
 const anyKey = fc.constantFrom('x', 'y');
 
 function start(cluster, seed, lines) {
@@ -46,10 +48,12 @@ describe('transactions after a setup', () => {
     const lines = CLIENTS.map((client) => `${client}: begin`);
     for (const { client, verb, key, value } of [...steps, ...CLIENTS.map((client) => ({ client, verb: 'commit' }))]) {
       const holder = lockHolders.get(key);
-      if (!open.has(client) || (verb === 'set' && holder !== client && open.has(holder))) continue;
-      if (verb === 'set') lockHolders.set(key, client);
+      const isWrite = verb !== 'read' && verb !== 'commit';
+      if (!open.has(client) || (isWrite && holder !== client && open.has(holder))) continue;
+      if (isWrite) lockHolders.set(key, client);
       if (verb === 'commit') open.delete(client);
-      lines.push(`${client}: ${{ read: `read ${key}`, set: `set ${key} ${value}`, commit: 'commit' }[verb]}`);
+      const words = { read: [key], delete: [key], commit: [] }[verb] ?? [key, value];
+      lines.push([`${client}:`, verb, ...words].join(' '));
     }
     return lines;
   }
@@ -60,14 +64,19 @@ describe('transactions after a setup', () => {
     seed: anySeed,
   });
 
+  /** The value that a statement read or left, as text. */
+  const resultOf = ({ sum, value }) => (sum ?? value)?.toString() ?? null;
+
   const writesOf = ({ parts }) =>
-    Object.fromEntries(parts.filter(({ effect }) => effect === 'write').map(({ key, value }) => [key, value]));
+    Object.fromEntries(parts.filter(({ effect }) => effect !== 'read').map((part) => [part.key, resultOf(part)]));
 
   function readsFrom(snapshot, { parts }) {
     const view = { ...snapshot };
-    return parts.every(({ effect, key, value }) => {
+    return parts.every((part) => {
+      const { effect, key, value } = part;
       if (effect === 'write') view[key] = value;
-      return view[key] === value;
+      if (effect === 'add') view[key] = String(Number(view[key]) + Number(value));
+      return view[key] === resultOf(part);
     });
   }
 
@@ -93,26 +102,58 @@ describe('transactions after a setup', () => {
         if (write.effect !== 'write' || read?.effect !== 'read') return false;
         const committed = transactions.filter(({ returnRank }) => returnRank < write.callRank);
         const before = Object.assign({}, SETUP, ...committed.sort((a, b) => a.returnRank - b.returnRank).map(writesOf));
-        const hasWritten = parts.slice(0, i).some(({ effect, key }) => effect === 'write' && key === write.key);
-        return !hasWritten && before[write.key] !== read.value;
+        const hasWritten = parts.slice(0, i).some(({ effect, key }) => effect !== 'read' && key === write.key);
+        return !hasWritten && before[write.key] !== resultOf(read);
       }),
     );
   }
 
-  it('get the verdict of a judge that starts from the setup', () => {
+  /** `verbs` replace some of the sets. Each value is written once, and no two sums are equal. */
+  const anyDistinctLines = (...verbs) =>
+    fc
+      .array(fc.tuple(anyStep, fc.constantFrom('set', ...verbs)), { minLength: 6, maxLength: 14 })
+      .map((steps) =>
+        steps.map(([step, verb], i) => ({ ...step, verb: step.verb === 'set' ? verb : step.verb, value: 2 ** i })),
+      )
+      .map(toLines);
+
+  const anyReplicated = fc.constantFrom('postgresql', 'postgresql isolation=repeatable-read', 'mysql');
+  const withForty = ([lines, at]) => lines.toSpliced(at, 0, ...FORTY_WRITES);
+  const vary = (fields) => fc.tuple(anyScene, fc.record(fields)).map(([scene, changes]) => ({ ...scene, ...changes }));
+
+  it.each([
+    ['that has settled', 2400, anyScene],
+    ['with increments', 600, vary({ lines: anyDistinctLines('add') })],
+    ['with deletes', 600, vary({ lines: anyDistinctLines('delete') })],
+    [
+      'that a distant or crashed replica lacks',
+      600,
+      vary({
+        cluster: anyReplicated.map((name) => `${name} net=wan`),
+        setup: fc.constantFrom(['set x 0', 'set y 0'], ['crash b', 'set x 0', 'set y 0']),
+        lines: anyDistinctLines('add'),
+      }),
+    ],
+    [
+      'and forty unrelated writes',
+      300,
+      vary({ lines: fc.tuple(anyDistinctLines(), fc.integer({ min: 6, max: 12 })).map(withForty) }),
+    ],
+  ])('get the verdict of a judge that starts from a setup %s', (_, runs, anyVariant) => {
     const counts = { serializable: 0, snapshotOnly: 0, neither: 0 };
     fc.assert(
-      fc.property(anyScene, ({ cluster, lines, seed }) => {
-        const session = start(cluster, seed, [...SETUP_LINES, ...lines]);
+      fc.property(anyVariant, ({ cluster, setup = SETUP_LINES, lines, seed }) => {
+        const session = start(cluster, seed, [...setup, ...lines]);
         const story = storyOf(session);
         fc.pre(story.length > 0);
         const expected = [false, true].map((allowsOld) => hasExecution(story, allowsOld) && !losesAnUpdate(story));
         expect([verdictOf(session, 'serializable'), verdictOf(session, 'snapshot-isolation')]).toEqual(expected);
+        expect(verdictOf(session, 'read-committed')).toBe(true);
         counts[['neither', 'snapshotOnly', 'serializable'][expected.filter(Boolean).length]]++;
       }),
-      propertyRuns(2400),
+      propertyRuns(runs),
     );
-    expect(Math.min(...Object.values(counts))).toBeGreaterThan(5);
+    expect(Math.min(...Object.values(counts))).toBeGreaterThan(anyVariant === anyScene ? 5 : 0);
   });
 
   it('violate the model that forbids an anomaly which `why` names', () => {
@@ -204,6 +245,50 @@ describe('reads and writes in a partition that follows a setup', () => {
   });
 });
 
+describe('reads and writes under one leader, while a replica lacks the setup', () => {
+  const anyStep = fc.record({
+    client: fc.constantFrom('ana', 'bo'),
+    node: fc.constantFrom('a', 'c', 'c', undefined, undefined),
+  });
+  const anyScene = fc.record({
+    cluster: fc.constantFrom('postgresql', 'mysql', 'redis'),
+    fault: fc.constantFrom('crash b', 'delay a b 9s'),
+    steps: fc.array(anyStep, { minLength: 3, maxLength: 8 }),
+    partitionAt: fc.nat(3),
+    ending: fc.constantFrom([], ['cy: delete x', 'cy: read x'], ['cy: set x 0', 'cy: read x']),
+    seed: anySeed,
+  });
+
+  /** The values rise with each write, so a smaller one is older. */
+  const goesBackAfter = (story, effect) =>
+    story.some((read, i) =>
+      story
+        .slice(0, i)
+        .some(
+          (earlier) =>
+            earlier.client === read.client && earlier.effect === effect && Number(earlier.value) > Number(read.value),
+        ),
+    );
+
+  it("get the verdict of a judge that knows the leader's order", () => {
+    const violated = { ownWrites: 0, monotonic: 0 };
+    fc.assert(
+      fc.property(anyScene, ({ cluster, fault, steps, partitionAt, ending, seed }) => {
+        const lines = steps.map(({ client, node }, i) => `${client}: ${node ? `read x@${node}` : `set x ${i + 1}`}`);
+        const story = lines.toSpliced(partitionAt, 0, 'partition c');
+        const session = start(cluster, seed, [fault, 'set x 0', ...story, ...ending]);
+        const judged = storyOf(session).filter(({ client }) => client !== 'cy');
+        const expected = [!goesBackAfter(judged, 'write'), !goesBackAfter(judged, 'read')];
+        expect([verdictOf(session, 'read-your-writes'), verdictOf(session, 'monotonic-reads')]).toEqual(expected);
+        if (!expected[0]) violated.ownWrites++;
+        if (!expected[1]) violated.monotonic++;
+      }),
+      propertyRuns(1200),
+    );
+    expect(Math.min(...Object.values(violated))).toBeGreaterThan(5);
+  });
+});
+
 describe('a random scene with faults', () => {
   const HOMES = { ana: 'a', bo: 'b', cy: 'c' };
   const anyNode = fc.constantFrom('a', 'b', 'c');
@@ -233,10 +318,14 @@ describe('a random scene with faults', () => {
   const REGISTER_VERBS = [read, read, (key, value) => `set ${key} ${value}`];
 
   /** A line that the system's parser rejects is left out. */
+  function playOn(session, typed) {
+    const line = adaptToSystem(session, typed);
+    if (!isProblem(session.parse(line))) executeVerbatim(session, line);
+  }
+
   function play(cluster, seed, lines) {
     const session = start(cluster, seed, []);
-    for (const line of lines.map((each) => adaptToSystem(session, each)))
-      if (!isProblem(session.parse(line))) executeVerbatim(session, line);
+    for (const line of lines) playOn(session, line);
     return session;
   }
 
@@ -262,6 +351,79 @@ describe('a random scene with faults', () => {
     expect(Math.min(...Object.values(counts))).toBeGreaterThan(5);
   });
 
+  const WEAK_CLUSTERS = ['postgresql', 'redis', 'cassandra', 'cops', 'couchdb', 'etcd level=serializable'];
+  const anyWeakScene = fc.record({
+    cluster: fc.constantFrom(...WEAK_CLUSTERS),
+    setup: fc.constantFrom([], SETUP_LINES, ['crash b', 'set x 0']),
+    lines: anyLines({
+      verbs: [...REGISTER_VERBS, read, REGISTER_VERBS[2], (key) => `delete ${key}`],
+      isSticky: false,
+      unless: [],
+    }),
+    seed: anySeed,
+  });
+
+  it('never makes a violated session guarantee valid, nor a model that implies one', () => {
+    const SESSION_GUARANTEES = ['read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads'];
+    const names = [...SESSION_GUARANTEES, 'pram', 'causal', 'sequential'];
+    let violations = 0;
+    fc.assert(
+      fc.property(anyWeakScene, ({ cluster, setup, lines, seed }) => {
+        const session = play(cluster, seed, [...setup, 'partition c']);
+        const violated = new Set();
+        for (const line of lines) {
+          playOn(session, line);
+          const verdicts = new Map(names.map((name) => [name, verdictOf(session, name)]));
+          expect(
+            [...violated].filter((name) => verdicts.get(name) === true),
+            line,
+          ).toEqual([]);
+          for (const [name, valid] of verdicts) if (valid === false) violated.add(name);
+        }
+        if (violated.has('read-your-writes')) violations++;
+      }),
+      propertyRuns(800),
+    );
+    expect(violations).toBeGreaterThan(10);
+  });
+
+  it('has one verdict on each eventual model, which agrees with the nodes and outlasts forty unrelated writes', () => {
+    const badgeOf = (session, command, name) =>
+      formatReply(executeVerbatim(session, command)[0])
+        .split(/^(?=\S)/m)
+        .find((line) => line.includes(name) && !line.startsWith('>'))
+        .match(/valid|violated|not yet|undecided/)[0];
+    const seen = new Set();
+    fc.assert(
+      fc.property(anyWeakScene, fc.constantFrom('wait 1ms', 'wipe a'), ({ cluster, setup, lines, seed }, last) => {
+        const session = play(cluster, seed, [
+          ...setup,
+          'partition c',
+          ...lines,
+          last,
+          'restart',
+          'read x@c',
+          'read x@a',
+        ]);
+        const [convergence, durability] = ['convergence', 'no-lost-write'].map((name) => {
+          const badge = badgeOf(session, `check ${name}`, name);
+          expect(badgeOf(session, 'check all', name)).toBe(badge);
+          seen.add(`${name} ${badge}`);
+          return badge;
+        });
+        expect(convergence === 'valid').toBe(executeVerbatim(session, 'expect converged')[0].rows[0].held);
+        expect(convergence).not.toBe('violated');
+
+        if (durability !== 'violated') return;
+        for (const line of FORTY_WRITES) playOn(session, line);
+        expect(badgeOf(session, 'check no-lost-write', 'no-lost-write')).toBe('violated');
+      }),
+      propertyRuns(400),
+    );
+    const badges = ['convergence valid', 'convergence not yet', 'no-lost-write not yet', 'no-lost-write violated'];
+    expect([...seen]).toEqual(expect.arrayContaining(badges));
+  });
+
   const guarantees = systems.flatMap(({ name, guarantees }) => guarantees.map((each) => ({ system: name, ...each })));
   /** An eventual model goes by the last reads, after the faults have ended. */
   const ENDING = [
@@ -280,7 +442,9 @@ describe('a random scene with faults', () => {
     fc.assert(
       fc.property(anyScene, anySeed, (lines, seed) => {
         const session = play(`${system} ${options}`, seed, [...SETUP_LINES, ...lines, ...ending]);
-        expect(names.filter((name) => verdictOf(session, name) === false)).toEqual([]);
+        // Until the faults have ended, "not yet" on an eventual model is no blame.
+        const judged = names.filter((name) => ending.length > 0 || findModel(name).eventual !== true);
+        expect(judged.filter((name) => verdictOf(session, name) === false)).toEqual([]);
       }),
       propertyRuns(100),
     );

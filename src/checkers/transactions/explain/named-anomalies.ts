@@ -1,4 +1,11 @@
-import { type HistoryColumns, isSimulatedRun, OK, READ, type TransactionColumns } from '../../../history/columns.ts';
+import {
+  FAIL,
+  type HistoryColumns,
+  isSimulatedRun,
+  OK,
+  READ,
+  type TransactionColumns,
+} from '../../../history/columns.ts';
 import type { ConsistencyModel } from '../../model.ts';
 import { describeValue } from '../../shared/format.ts';
 
@@ -8,6 +15,7 @@ import { describeValue } from '../../shared/format.ts';
 //     lost update   it then overwrote that write
 //     read skew     it saw another write of the same transaction
 //     write skew    the other has missed its write too, and they wrote different keys
+//     stale read    that write had ended before it began
 
 /** A committed transaction. `reads` has what it found in a key before writing it, and `writes` its last writes. */
 interface Transaction {
@@ -24,7 +32,9 @@ interface NamedAnomaly {
 /** Larger counterexamples are not these anomalies. */
 const MAX_WITNESS_ROWS = 12;
 /** Adya's name for a cycle or a failed search, and the rest of the reason. */
-const ORDER_ANOMALY = /^((?:G-single|G2-item|lost-update|no-order)[\w-]*): (.*)/s;
+const ORDER_ANOMALY = /^((?:G-single|G2-item|G1c-realtime|G0-realtime|lost-update|no-order)[\w-]*): (.*)/s;
+/** A read of an aborted or intermediate write. */
+const DIRTY_READ = /^(G1a|G1b):/;
 
 /** `forbidsWriteSkew` is true for the levels of serializability. */
 export function withNamedAnomalies(
@@ -32,7 +42,7 @@ export function withNamedAnomalies(
   forbidsWriteSkew: boolean,
 ): ConsistencyModel['check'] {
   return function* (recorded, options) {
-    const verdict = yield* check(recorded, options);
+    const verdict = yield* withNamedDirtyReads(check)(recorded, options);
     const { columns } = recorded;
     const { witness = [], reason = '' } = verdict;
     const [, adyasName, evidence] = ORDER_ANOMALY.exec(reason) ?? [];
@@ -51,9 +61,42 @@ export function withNamedAnomalies(
         };
       }
     }
-    return verdict;
+    const staleRead = adyasName.endsWith('-realtime') ? describeStaleRead(columns, transactions) : undefined;
+    return staleRead === undefined ? verdict : { ...verdict, reason: `stale read (${adyasName}): ${staleRead}` };
   };
 }
+
+export function withNamedDirtyReads(check: ConsistencyModel['check']): ConsistencyModel['check'] {
+  return function* (recorded, options) {
+    const verdict = yield* check(recorded, options);
+    if (verdict.reason === undefined || !isSimulatedRun(recorded.columns)) return verdict;
+    return { ...verdict, reason: verdict.reason.replace(DIRTY_READ, 'dirty read ($1):') };
+  };
+}
+
+/** Finds a read of a value that, in the whole history, was written only before a write that ended before the read began. */
+function describeStaleRead(columns: HistoryColumns, transactions: readonly Transaction[]): string | undefined {
+  const { id, call, ret, status, count } = columns;
+  const all = Array.from({ length: count }, (_, row) => row)
+    .filter((row) => status[row] !== FAIL)
+    .map((row) => summarize(columns, row));
+  for (const reader of transactions) {
+    for (const [key, value] of reader.reads) {
+      const sources = all.filter(({ row, writes }) => writes.get(key) === value && call[row] < ret[reader.row]);
+      const writer = transactions.find(
+        ({ row, writes }) =>
+          writes.has(key) && ret[row] < call[reader.row] && sources.every((source) => ret[source.row] < call[row]),
+      );
+      if (writer === undefined) continue;
+      const [read, written] = [value, writer.writes.get(key)].map((code) => describePair(columns, key, code));
+      return `#${id[reader.row]} read ${read} although #${id[writer.row]} had written ${written} before #${id[reader.row]} began`;
+    }
+  }
+  return undefined;
+}
+
+const describePair = (columns: HistoryColumns, key: number, code: number | undefined): string =>
+  `${columns.keys[key]}=${describeValue(columns, key, code as number) ?? 'none'}`;
 
 function summarize(columns: HistoryColumns, row: number): Transaction {
   const { from, f, key, value } = columns.transactions as TransactionColumns;
@@ -71,9 +114,8 @@ function classify(
   reader: Transaction,
   writer: Transaction,
 ): NamedAnomaly | undefined {
-  const { id, ret, keys } = columns;
-  const describe = (key: number, code: number | undefined): string =>
-    `${keys[key]}=${describeValue(columns, key, code as number) ?? 'none'}`;
+  const { id, ret } = columns;
+  const describe = (key: number, code: number | undefined): string => describePair(columns, key, code);
   /** The keys in which `t` read a value that only transactions which committed before `u` wrote, and `u` changed. */
   const listMissed = (t: Transaction, u: Transaction): readonly number[] =>
     [...u.writes.keys()].filter((key) => {

@@ -1,4 +1,4 @@
-import { type HistoryColumns, NEVER, UNKNOWN } from '../../../history/columns.ts';
+import { NEVER, truncateAt, UNKNOWN } from '../../../history/columns.ts';
 import type { CheckProgress, TypedHistory } from '../../model.ts';
 import type { SubhistoryChecker } from './shrink.ts';
 
@@ -54,30 +54,4 @@ export function* findLongestValidPrefix(
   }
   const row = returns[lo];
   return row === undefined ? undefined : { prefix: ret[row] - 1, unplaced: [row] };
-}
-
-/**
- * The history up to the event of the given rank. Transactions still running then have an unknown
- * outcome.
- */
-function truncateAt(columns: HistoryColumns, rank: number): HistoryColumns {
-  const { call, transactions } = columns;
-  let count = 0;
-  while (count < columns.count && call[count] <= rank) count++;
-  const status = columns.status.slice(0, count);
-  const ret = columns.ret.slice(0, count);
-  for (let row = 0; row < count; row++) {
-    if (ret[row] <= rank) continue;
-    status[row] = UNKNOWN;
-    ret[row] = NEVER;
-  }
-  if (transactions === undefined) return { ...columns, count, ranks: rank, status, ret };
-  const microOpCount = transactions.from[count];
-  const truncated = {
-    from: transactions.from.subarray(0, count + 1),
-    f: transactions.f.subarray(0, microOpCount),
-    key: transactions.key.subarray(0, microOpCount),
-    value: transactions.value.subarray(0, microOpCount),
-  };
-  return { ...columns, count, ranks: rank, status, ret, transactions: truncated };
 }

@@ -1,6 +1,6 @@
 import type { ConsistencyModel } from '../../model.ts';
 import { withConstraints } from '../constraints.ts';
-import { withNamedAnomalies } from '../explain/named-anomalies.ts';
+import { withNamedAnomalies, withNamedDirtyReads } from '../explain/named-anomalies.ts';
 import { checkIsolationLevel, type IsolationLevel } from './check-level.ts';
 
 // Each level forbids the anomalies that Elle's consistency_model.clj lists for it.
@@ -14,7 +14,7 @@ function isolationModel(level: IsolationLevel, info: Omit<ConsistencyModel, 'dat
     ...info,
     source: `${info.source}; as interpreted by Elle`,
     dataTypes: ['list-append', 'rw-register'],
-    check: isWeak ? check : withNamedAnomalies(check, level.reads === 'serial'),
+    check: isWeak ? withNamedDirtyReads(check) : withNamedAnomalies(check, level.reads === 'serial'),
   };
 }
 

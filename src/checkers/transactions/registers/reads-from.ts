@@ -1,3 +1,4 @@
+import { isSimulatedRun } from '../../../history/columns.ts';
 import { NO_VALUE } from '../../../history/value-dictionary.ts';
 import type { CheckProgress } from '../../model.ts';
 import { explainUnsourcedRead } from '../../shared/explanation.ts';
@@ -84,7 +85,11 @@ function reportInternalAnomaly(
   previousValue: number,
 ): void {
   anomalies.add('internal', () => {
-    const read = `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)}`;
+    const [txn, value, key] = [formatTxnId(history, m), formatMicroOpValue(history, m), formatKey(history, m)];
+    // In a simulated run, the read may be part of an `add` or a `cas`.
+    const read = isSimulatedRun(history.columns)
+      ? `${txn} found ${value} in ${key}`
+      : `${txn} read ${value} from ${key}`;
     const previous = formatRegisterValue(history.columns, history.txns.key[m], previousValue);
     return { rows: [history.rowOf[m]], reason: `${read}, although it had previously read or written ${previous}` };
   });

@@ -1,3 +1,4 @@
+import { NO_MACHINE } from '../../../core/ids.ts';
 import { isProblem, Problem } from '../../../core/problem.ts';
 import { textWidth } from '../../../core/text-width.ts';
 import type { HistoryColumns } from '../../columns.ts';
@@ -57,7 +58,7 @@ function toOperation(
     id: i + 1,
     process: client,
     client,
-    node: 0,
+    node: NO_MACHINE,
     effect,
     key,
     value,

@@ -1,4 +1,5 @@
 import { checkOperations, findModel } from '../../../../checkers/index.ts';
+import { NO_MACHINE } from '../../../../core/ids.ts';
 import type { SeededRandom } from '../../../../core/random.ts';
 import { assertDefined } from '../../../../core/unreachable.ts';
 import type { Operation } from '../../../../history/operation.ts';
@@ -98,7 +99,7 @@ const toOperation = ({ id, client, effect, key, value, start, end }: Access): Op
   id,
   process: client,
   client,
-  node: 0,
+  node: NO_MACHINE,
   effect,
   key,
   value: value === INITIAL_VALUE ? null : value,

@@ -1,0 +1,39 @@
+import type { MachineId } from '../core/ids.ts';
+import type { Operation } from '../history/operation.ts';
+import { inspectNode } from './cluster-overview.ts';
+import { observePromotions } from './promotions.ts';
+import type { FollowedWrite, SessionState } from './state.ts';
+import { copyOn, isLostWrite, replicasOf } from './write-fate.ts';
+
+// Which nodes lead now, and which writes they go on without.
+
+/** Zero if the node does not believe that it is the leader. */
+export function leaderTermOf(state: SessionState, node: MachineId): number {
+  return state.system.hasLeader ? (inspectNode(state, node).leaderTerm ?? 0) : 0;
+}
+
+/** The running leaders of a key. */
+export function listLeadersOf(state: SessionState, key: string): readonly MachineId[] {
+  const { servers, world } = state;
+  const replicas = replicasOf(state, key);
+  return [...servers.keys()].filter(
+    (node) => world.machines[node]?.up === true && replicas.includes(node) && leaderTermOf(state, node) > 0,
+  );
+}
+
+/** True if the cluster goes on without a write, even if a crashed or partitioned node still has it. */
+export function isLeftBehind(state: SessionState, write: FollowedWrite): boolean {
+  const leaders = listLeadersOf(state, write.operation.key);
+  return leaders.length > 0 && leaders.every((node) => copyOn(state, write, node) === undefined);
+}
+
+/** True if no wait or repair will bring a followed write back: it is lost, or a failover has left it behind. */
+export function isBeyondRecovery(state: SessionState, { id }: Operation): boolean {
+  const write = state.followedWrites.find(({ operation }) => operation.id === id);
+  if (write === undefined) return false;
+  if (isLostWrite(state, write)) return true;
+  // While the promoted node is down, the only leader may be the one that it has replaced.
+  const promoted = observePromotions(state).promoted.at(-1);
+  const isOnPromotedNode = promoted !== undefined && copyOn(state, write, promoted) !== undefined;
+  return !isOnPromotedNode && isLeftBehind(state, write);
+}
