@@ -49,8 +49,8 @@ export interface Period {
   /** True if every replica had the initial value. */
   readonly isAgreed: boolean;
   readonly uses: KeyUse[];
-  /** The initial value, and those written in the period, as `toCodes` lists them. */
-  readonly values: Set<number>;
+  /** The rank from which each value can be read: the initial one, and those written. `toCodes` lists them. */
+  readonly readableFrom: Map<number, number>;
 }
 
 export interface SplitHistory {
@@ -186,7 +186,12 @@ function noteLateSources({ call, ret }: HistoryColumns, uses: readonly KeyUse[],
 function findPeriods(columns: HistoryColumns, uses: readonly KeyUse[], blurring: Set<number>): readonly Period[] {
   const groups = groupOverlapping(columns, uses, blurring);
   // A group without a write orders nothing. In the period before, its reads stay linked to the write that they saw.
-  const agreed = groups.map((group) => (group.some(hasWrites) ? findAgreedValue(columns, group) : undefined));
+  const older = new Set([NO_VALUE]);
+  const agreed = groups.map((group) => {
+    const code = group.some(hasWrites) ? findAgreedValue(columns, group, older) : undefined;
+    for (const written of group.flatMap(({ writes }) => writes)) older.add(written);
+    return code;
+  });
   const ordered = findOrderedValues(columns, groups, agreed, blurring);
   const counts = new Map(uses.flatMap(({ writes, exactWrites }) => exactWrites.map((code, i) => [code, writes[i]])));
 
@@ -195,17 +200,19 @@ function findPeriods(columns: HistoryColumns, uses: readonly KeyUse[], blurring:
     const exactInitial = i === 0 ? NO_VALUE : (agreed[i] ?? ordered[i]);
     if (exactInitial !== undefined) {
       const initial = counts.get(exactInitial) ?? exactInitial;
-      const values = new Set(toCodes([initial], [exactInitial]));
-      periods.push({ initial, exactInitial, isAgreed: agreed[i] !== undefined, uses: [], values });
+      const readableFrom = new Map(toCodes([initial], [exactInitial]).map((code) => [code, 0]));
+      periods.push({ initial, exactInitial, isAgreed: agreed[i] !== undefined, uses: [], readableFrom });
     }
-    extend(periods[periods.length - 1], group);
+    extend(columns, periods[periods.length - 1], group);
 
     // After a loss of data, or on a lagging replica, a read can return a value from an earlier period. Both are then one.
     for (const { row, reads, exactReads } of group) {
       const codes = toCodes(reads, exactReads);
-      while (periods.length > 1 && !codes.every((code) => periods[periods.length - 1].values.has(code))) {
+      const hasSource = (code: number): boolean =>
+        (periods[periods.length - 1].readableFrom.get(code) ?? NEVER) < columns.ret[row];
+      while (periods.length > 1 && !codes.every(hasSource)) {
         const { uses: later } = periods.pop() as Period;
-        extend(periods[periods.length - 1], later);
+        extend(columns, periods[periods.length - 1], later);
         blurring.add(columns.ret[row]);
       }
     }
@@ -276,10 +283,11 @@ function findUnclearResult({ call, ret }: HistoryColumns, uses: readonly KeyUse[
   return uses.filter(isUnclear).sort((a, b) => ret[a.row] - ret[b.row])[0]?.row;
 }
 
-function extend({ uses, values }: Period, later: readonly KeyUse[]): void {
+function extend({ call }: HistoryColumns, { uses, readableFrom }: Period, later: readonly KeyUse[]): void {
   for (const use of later) {
     uses.push(use);
-    for (const code of toCodes(use.writes, use.exactWrites)) values.add(code);
+    for (const code of toCodes(use.writes, use.exactWrites))
+      if (!readableFrom.has(code)) readableFrom.set(code, call[use.row]);
   }
 }
 
@@ -304,13 +312,22 @@ function groupOverlapping(
   return groups;
 }
 
-/** The key's agreed value at the start of the group. Once one of its writes has ended, a row may have a later one. */
-function findAgreedValue({ agreed, call, ret, status }: HistoryColumns, group: readonly KeyUse[]): number | undefined {
+/**
+ * The key's agreed value at the start of the group. Once one of its writes has ended, a row may have a later one. There is
+ * none if a read that began before the agreement found an `older` value, which could pass for a write of the group.
+ */
+function findAgreedValue(
+  { agreed, call, ret, status }: HistoryColumns,
+  group: readonly KeyUse[],
+  older: ReadonlySet<number>,
+): number | undefined {
   let firstWriteEnd = Number.POSITIVE_INFINITY;
-  for (const { row, key, writes } of group) {
+  const earlyReads: number[] = [];
+  for (const { row, key, reads, writes } of group) {
     if (call[row] > firstWriteEnd) break;
     const code = agreed?.[row]?.find(([k]) => k === key)?.[1];
-    if (code !== undefined) return code;
+    if (code !== undefined) return earlyReads.some((read) => read !== code && older.has(read)) ? undefined : code;
+    earlyReads.push(...reads);
     if (writes.length > 0 && status[row] !== FAIL) firstWriteEnd = Math.min(firstWriteEnd, ret[row]);
   }
   return undefined;
