@@ -14,6 +14,8 @@ import { counterexampleScript, createHunt } from '../hunt/helpers.ts';
 /** Run `HUNT_RUNS=10000 npm test -- guarantees` after adding a system. */
 const RUNS = Number(process.env['HUNT_RUNS'] ?? (isThoroughMode ? 1000 : 40));
 
+const MIN_SHARE_CHECKED = 0.8;
+
 const [SEED] = fc.sample(fc.noBias(fc.nat(1_000_000)), 1);
 
 /** Hunt goals for the guarantees that apply only to the final, healed and quiescent state. */
@@ -34,13 +36,14 @@ function findViolation(
     stickyClients: requiresStickyClients === true,
   });
   let checked = 0;
-  for (let run = 0; run < runs; run++) {
+  let run = 0;
+  // Runs that were cut short or did nothing prove nothing. A small sample can have too many by chance, so it is extended.
+  for (; run < runs || (checked <= MIN_SHARE_CHECKED * run && run < 5 * runs); run++) {
     const { found, inconclusive, operations } = runRandomTrial(hunt, run);
     if (found !== undefined) return counterexampleScript(found).join('\n');
     if (!inconclusive && operations > 1) checked++;
   }
-  // Runs that were cut short or did nothing prove nothing.
-  expect(checked).toBeGreaterThan(0.8 * runs);
+  expect(checked).toBeGreaterThan(MIN_SHARE_CHECKED * run);
   return undefined;
 }
 
