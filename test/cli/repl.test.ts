@@ -36,6 +36,7 @@ describe('the prompt', () => {
     ['who is the leader?', 'Running: show'],
     ['how many replicas do I need', 'cap-tutor learn 3.3'],
     ['quiz', 'Try: cap-tutor practice'],
+    ['design a shopping cart', 'find design a shopping cart searches the book'],
   ])('answers "%s", which is an error in a pipe', async (line, answer) => {
     const term = startRepl();
     await term.waitForText('etcd 0 s> ');

@@ -4,6 +4,7 @@ import { openSession } from '../../commands/index.ts';
 import {
   describeUnclear,
   FREE_PROMPT_GUIDANCE,
+  offerSearch,
   renderAdvice,
   renderDefinitions,
   renderGuidance,
@@ -12,6 +13,7 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { formatDuration } from '../../core/units.ts';
 import { parseCommentLine } from '../../lang/parse.ts';
 import type { Statement } from '../../lang/statement.ts';
+import { UnknownCommand } from '../../session/command-suggestions.ts';
 import type { CommandReply, SessionApi, SessionOptions } from '../../session/types.ts';
 import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
 import { problemBlocks } from '../../view/error-display.ts';
@@ -253,13 +255,17 @@ export class ReplDriver {
   /** Answers a rejected line if it is a question or a request in other words, and otherwise prints its error. */
   private async reject(source: string, problem: Problem, isTyped: boolean): Promise<void> {
     const meaning = isTyped ? interpretOutsideBook(source, problem, this.session) : undefined;
-    if (meaning === undefined) return this.print(problemBlocks(problem, source));
+    if (meaning === undefined) {
+      const isDeadEnd = isTyped && problem instanceof UnknownCommand && !problem.hasSpecificRemedy;
+      return this.print([...problemBlocks(problem, source), ...renderGuidance(isDeadEnd ? offerSearch(source) : [])]);
+    }
 
     switch (meaning.kind) {
       case 'define':
         return this.print(renderDefinitions(meaning));
       case 'unclear': {
-        const bookAndQuit = '`find WORDS` searches the book · `quit` leaves';
+        const [search = '`find WORDS` searches the book'] = offerSearch(source);
+        const bookAndQuit = `${search} · \`quit\` leaves`;
         return this.print(renderGuidance([describeUnclear(meaning), ...FREE_PROMPT_GUIDANCE, bookAndQuit]));
       }
       case 'search':

@@ -5,6 +5,8 @@ import {
   type Definitions,
   definitionsAskedFor,
   describeUnclear,
+  isUnexplained,
+  offerSearch,
   type ReferenceRequest,
   renderDefinitions,
   renderGuidance,
@@ -58,6 +60,8 @@ export function showReference(state: BookState, request: ReferenceRequest, line:
   if (request.kind === 'search')
     return { ...showClosestSections(state, request.query), notice: request.note ?? state.notice };
   const lead = request.kind === 'unclear' ? [describeUnclear(request)] : [];
+  const isInBook = state.link === undefined && state.presentation === undefined;
+  if (isInBook && request.kind === 'unclear' && isUnexplained(request)) lead.push(...offerSearch(line));
   const reply =
     request.kind === 'lesson-help' && state.link === undefined
       ? describeLessonHelp(state)
