@@ -58,6 +58,11 @@ export function describePartitionBehaviour(
     const claim = i === 0 ? `In a partition it is ${name} ${deployment}` : `With ${settings} it ${verb} ${name}`;
     return [`${claim}: ${reason}.`, ...(exception === undefined ? [] : [exception])];
   });
-  const usually = usualLabel === undefined ? [] : [`It is usually called ${usualLabel}.`];
-  return [...sentences, ...usually].join(' ');
+  if (usualLabel === undefined) return sentences.join(' ');
+
+  const needed = usualLabel === firstLabel ? undefined : inPartition.find(({ label }) => label === usualLabel)?.with;
+  const usually = `It is usually called ${usualLabel}`;
+  return (
+    needed === undefined ? [...sentences, `${usually}.`] : [`${usually}, but that takes ${needed}.`, ...sentences]
+  ).join(' ');
 }

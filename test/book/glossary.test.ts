@@ -172,11 +172,13 @@ describe('the glossary', () => {
 
   it('says what a system does in a partition', () => {
     expect(output('glossary dynamodb').replaceAll('\n', ' ')).toMatch(
-      /neither CP nor AP by default: .*\(2\.14\)\. With ConsistentRead=true it is CP: .* usually called AP\./,
+      /usually called AP, but that takes global=.*neither CP nor AP by default: .*\(2\.14\)\. With ConsistentRead=true it is CP: /,
     );
   });
 
   it.each([
+    ['mongodb', /usually called CP, but that takes readConcern=linearizable\. In a partition it is neither/],
+    ['zookeeper', /it is neither CP nor AP by default: .* usually called CP\./],
     ['mysql', /it is neither CP nor AP with super_read_only=ON: .* off by default/],
     ['dynamo', /it is AP with nodes=5: .* at least two nodes\. With R=1 W=1 it remains AP/],
     ['hbase', /it is CP by default: .* The exception is .* With consistency=timeline it is neither/],
