@@ -19,6 +19,11 @@ describe('why after a question', () => {
     expect(remark).not.toContain('a b c');
   });
 
+  it('adds what the run of the first unmet requirement returned', async () => {
+    const { remark } = await answerOf('one-may-die', '1 1', 'why');
+    expect(remark).toMatch(/R \+ W = 2.*\n\nNot met: no faults.*\(.*40.*\)/s);
+  });
+
   it.each([1, 2])('points to the section after %i tries at a drill in practice', async (tries) => {
     const { remark } = await answerOf('1.1', 'practice linearizable-order', ...Array(tries).fill('5 4 3 2 1'), 'why');
     expect(remark).toMatch(/^`learn` opens \d+\.\d+ .*, which teaches this\.$/);

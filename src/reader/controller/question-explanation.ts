@@ -75,6 +75,10 @@ function quoteProseAfter({ scenes, scene }: ReaderState, run: RunPart): string {
 function explainExercise(reading: ReaderState, part: ExercisePart): readonly string[] | undefined {
   // A written answer is usually about the example above it.
   if (takesCommands(part) || part.scoring === 'ungraded') return undefined;
-  const { announcement } = part.interaction.view(part.exercise, exerciseStateOf(reading, part), 'keyboard');
-  return isPartFinished(reading, part) ? [...announcement, part.exercise.lesson ?? ''] : announcement;
+  const { announcement, evidence = '' } = part.interaction.view(
+    part.exercise,
+    exerciseStateOf(reading, part),
+    'keyboard',
+  );
+  return [...announcement, evidence, isPartFinished(reading, part) ? (part.exercise.lesson ?? '') : ''];
 }
