@@ -21,6 +21,18 @@ it('verifies a new starter and a script, and runs a lesson on one cluster', () =
   expect(workspace.run(['verify', 'separate.md']).code).toBe(1);
 });
 
+it('advises the cap fence if all commands are in plain or shell blocks', () => {
+  const lessons = ['', 'sh', 'yaml', 'cap'].map((info) =>
+    workspace.writeFile(`fence-${info}.md`, `# T\n\n## A\n\nText.\n\n${codeFence(info, 'set x 1')}`),
+  );
+  const { stdout, code } = workspace.run(['author', 'check', ...lessons]);
+  expect(code).toBe(0);
+  expect(stdout.match(/^.*no example to run/gm)).toEqual(
+    lessons.slice(0, 2).map((file) => `${file}:7:1: advice: this lesson has no example to run`),
+  );
+  expect(stdout).toContain('open it with ```cap');
+});
+
 it('writes starters that keep their answers after an edit or a new file name, and share none', () => {
   const [first, second] = ['one.md', 'two.md'].map((file) => {
     workspace.run(['author', 'new', file]);
