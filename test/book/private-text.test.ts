@@ -445,6 +445,14 @@ it.each([
   ['<div>Text.</div>\n---\nexclude: true\n\nSECRET', 3],
   ['exclude: true\n\nSECRET', 1],
   ['Text.\n\n---\n<!-- exclude: true -->\n\nSECRET', 4],
+  ['Text.\n\n---\nlayout: center\nhidden: true\n---\n\nSECRET', 5],
+  ['Text.\n\n---\nhidden: true\n---\n\nSECRET', 4],
+  ['Text.\n\n---\nhide:\ttrue\n---\n\nSECRET', 4],
+  ['Text.\n\n---\nlayout: center\nhide:\u00a0true\u00a0\n---\n\nSECRET', 5],
+  ['Text.\n\n## Exam {visibility="hidden"}\n\nSECRET', 3],
+  ['Text.\n\n### Exam {#exam .smaller visibility=hidden}\n\nSECRET', 3],
+  ['Text.\n\n---\n\n<!-- .slide: data-visibility="hidden" -->\n\nSECRET', 5],
+  ['Text.\n\n<section data-visibility="hidden">\n\nSECRET', 3],
 ])('refuses the hidden slide of %j, until it is commented out', (text, line) => {
   expect(linesFlagged(text).refusals).toEqual([line]);
   const remedied = `${text.replace('SECRET', '<!--\nSECRET\n-->')}\n\nEnd.`
@@ -461,6 +469,11 @@ it.each([
   'Text.\n\n<!--\n---\nhide: true\n---\n\nSECRET\n-->',
   'Text.\n\n~~~yaml\n---\nhide: true\n---\n~~~',
   'Write `hide: true` to hide a slide.',
+  'Write `## Exam {visibility="hidden"}` to hide a slide.',
+  '## Extra {visibility="uncounted"}',
+  'Text.\n\n<!--\n## Exam {visibility="hidden"}\n\nSECRET\n-->',
+  '# Flags\n\nThe file says:\n\ndisabled: true\n\nSo it is off.',
+  '---\ntitle: Flags\n---\n\ndisabled: true',
 ])('finds no hidden slide in %j', (text) => {
   expect(linesFlagged(text).refusals).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { Problem } from '../../core/problem.ts';
-import type { MarkdownDocument } from '../markdown/document.ts';
+import { frontMatterLength, type MarkdownDocument } from '../markdown/document.ts';
 import { KEY, type KeyBlock } from '../markdown/slide-settings.ts';
 import { FRONT_MATTER_KEYS } from '../parse/chapter.ts';
 import { isMarkdownLesson } from '../parse/lesson.ts';
@@ -44,7 +44,7 @@ export function checkForExport(chapter: Chapter, text: string, stripped: string,
       ...report(
         findHiddenSlides(document),
         'this setting hides a slide that readers would see, so `export` refuses the lesson',
-        "to show the slide, remove this line; to hide it, also put the slide's text between <!-- and -->",
+        'remove this setting; to keep the slide hidden, also put its heading and text between <!-- and -->',
       ),
       ...report(
         blocksOf('ambiguous'),
@@ -67,7 +67,10 @@ function findTitleSlide({ frontMatter }: MarkdownDocument): readonly Omit<KeyBlo
   return [{ line: first + 2, lastLine: frontMatter.length + 2 }];
 }
 
-const HIDES_SLIDE = /^(?:(?:hide|disabled|exclude) *: *["']?(?:true|yes)|export: *false)["']? *(?:#.*)?$/gim;
+const HIDES_SLIDE =
+  /^(?:(?:hide|hidden|disabled|exclude)[^\S\n]*:[^\S\n]*["']?(?:true|yes)|export:[^\S\n]*false)["']?[^\S\n]*(?:#.*)?$/gim;
+/** An attribute of Quarto's headings, and of reveal.js's `<!-- .slide: -->` and `<section>`. */
+const HIDING_ATTRIBUTE = /^(?:#+\s[^{\n]*\{|\.slide:| *<section\b)[^}>\n]*visibility *= *["']?hidden\b/gim;
 const EMPTY_SLIDE = /^\s*(?:<!--(?:(?!-->).)*-->\s*)*(?:--- *\n|$)/s;
 
 /** remark also takes its settings from the top of a slide's text, and from a comment. */
@@ -80,8 +83,17 @@ function findHiddenSlides(document: MarkdownDocument): readonly { line: number }
   const prose = segments.flatMap((at) =>
     at.kind === 'fence' ? [] : at.tokens.flatMap(({ type, raw }) => (type === 'code' ? [] : { ...at, text: raw })),
   );
-  return [...settings, ...prose, ...comments.filter(({ text }) => /^exclude:.*$/.test(text))].flatMap(
-    ({ text, line, lastLine }) =>
-      (text.match(HIDES_SLIDE) ?? []).map((setting) => ({ line, ...document.locate(setting, line, lastLine) })),
-  );
+  const hasSlides = lines.slice(frontMatterLength(lines)).some((line) => line.trimEnd() === '---');
+  const slideTops = hasSlides ? prose : prose.slice(0, 1).filter(({ text }) => /^exclude\b/im.test(text));
+  const find = (
+    pattern: RegExp,
+    places: readonly { text: string; line: number; lastLine: number }[],
+  ): { line: number }[] =>
+    places.flatMap(({ text, line, lastLine }) =>
+      (text.match(pattern) ?? []).map((setting) => ({ line, ...document.locate(setting, line, lastLine) })),
+    );
+  return [
+    ...find(HIDES_SLIDE, [...settings, ...slideTops, ...comments.filter(({ text }) => /^exclude:.*$/.test(text))]),
+    ...find(HIDING_ATTRIBUTE, [...prose, ...comments.filter(({ text }) => text.startsWith('.slide:'))]),
+  ];
 }
