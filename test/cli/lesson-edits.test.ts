@@ -181,6 +181,10 @@ describe('after an edit to a lesson', () => {
     const entries = exportOver(WEEK_1, edited).match(/(?<=renamed: \{ ).*(?= \})/g);
     expect(entries).toHaveLength(2);
     expect(exportOver(WEEK_1, CORRECTED_KEY)).toMatch(/"Size".*marked differently.*\n.*--regrade/);
+    const correctedCommand = WEEK_1.replace('read x@c', 'read x@c level=serializable');
+    expect(exportOver(WEEK_1, correctedCommand)).toMatch(
+      /another version.*\n.*changes the right answer, add --regrade/,
+    );
     expect(exportOver(WEEK_1, withFrontMatter(edited, `renamed: { ${entries.join(', ')} }`))).toBe('');
   });
 
