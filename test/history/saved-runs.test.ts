@@ -256,6 +256,34 @@ describe('a saved run with a setup', () => {
   });
 });
 
+describe('a saved increment that repeats a sum', () => {
+  const rowsWith = (sum) =>
+    [1, sum].map((each, i) => ({
+      kind: 'add',
+      key: 'n',
+      value: '1',
+      outcome: 'ok',
+      sum: each,
+      call: 2 * i,
+      return: 2 * i + 1,
+    }));
+
+  it('is a violation, unless its sum is empty', () => {
+    expect([1, '1', '1.0', null, ''].map((sum) => check(rowsWith(sum)).valid)).toEqual([
+      false,
+      false,
+      false,
+      true,
+      true,
+    ]);
+  });
+
+  it.each([['one'], ['1 apple'], [true], [{}], [[1]]])('is refused with its line if the sum is %j', (sum) => {
+    const refusal = { line: 2, message: expect.stringContaining('"sum" is not a number') };
+    expect(() => check(rowsWith(sum))).toThrow(expect.objectContaining(refusal));
+  });
+});
+
 it('lets only the eventual models check a read of sibling sets, in every saved form', () => {
   const session = openSeededSession('etcd', 1);
   const script =
