@@ -228,7 +228,7 @@ describe('export --force', () => {
     workspace.writeFile('lesson.cap', 'set x apple\n');
   });
 
-  it('keeps a lesson that was given as the output of the whole book', () => {
+  it('keeps a lesson that was given as the output of the whole book, whose handout passes verify', () => {
     workspace.run(['author', 'new', 'talk.md']);
     const lesson = read('talk.md');
     expect(workspace.run(['export', '-o', 'talk.md', '--force'])).toMatchObject({
@@ -236,6 +236,8 @@ describe('export --force', () => {
       stderr: expect.stringContaining(notice('talk.md.bak')),
     });
     expect(read('talk.md.bak')).toBe(lesson);
+    expect(read('talk.md')).toMatch(/^`{3,}cap transcript/m);
+    expect(workspace.run(['verify', 'talk.md'])).toMatchObject({ code: 0, stderr: '' });
   });
 
   it.each(['out.md', 'OUT.MD'])('keeps each version of %s that differs, and none that is identical', (name) => {

@@ -36,7 +36,7 @@ describe.each(workshopFiles)('%s', (file) => {
   it.each([...EXPORT_FORMATS.keys()])('exports as %s without failures', (extension) => expectExport(file, extension));
 });
 
-// Every format finds its failures by rendering the page, so a chapter needs that once. Its handout is verified below.
+// Every format finds its failures by rendering the page, so a chapter needs that once. cli/backups.test.ts verifies the book's handout.
 describe.each(sampleOf(chapterFiles))('%s', (file) => {
   it('exports as .html without failures', () => expectExport(file, '.html'));
 
@@ -47,11 +47,7 @@ describe.each(sampleOf(chapterFiles))('%s', (file) => {
   });
 });
 
-describe('the Markdown handout passes verify for shipped lessons and each of their scenes', () => {
-  it('the whole book', async () => {
-    expect(await verifiedHandout(chapterFiles.map(load))).toMatch(SIGNATURES['.md']);
-  });
-
+describe('the Markdown handout passes verify', () => {
   it.each(workshopFiles)('the whole of %s', async (file) => {
     await verifiedHandout([load(file)]);
   });

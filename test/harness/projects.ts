@@ -49,7 +49,6 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['properties/', 'random'],
   ['reader/transfer.', 'random'],
   ['seeds/', 'random'],
-  ['session/likely-meaning.', 'random'],
   ['why/book-path/', 'random'],
   ['why/claims/', 'random'],
   ['why/explanation-properties.', 'random'],

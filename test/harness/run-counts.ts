@@ -41,9 +41,11 @@ export function propertyRuns(max: number): { readonly numRuns: number } {
   return { numRuns: isThoroughMode ? max : Math.ceil(max / 4) };
 }
 
-/** Like `propertyRuns`, for the slowest tests, which get half as many runs unless this is a release run. */
-export const slowPropertyRuns = (max: number): { readonly numRuns: number } =>
-  propertyRuns(isReleaseRun ? max : max / 2);
+/** A count of runs or seeds in a release run, and otherwise half of it. */
+export const halveUnlessRelease = (count: number): number => (isReleaseRun ? count : Math.ceil(count / 2));
+
+/** Like `propertyRuns`, for the slowest tests. */
+export const slowPropertyRuns = (max: number): { readonly numRuns: number } => propertyRuns(halveUnlessRelease(max));
 
 /**
  * Divides a budget of property-test runs among several cases, giving each at least `min`. In

@@ -9,6 +9,7 @@ import { openSession } from '../../src/commands/index.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import { hasSkills, listSkills } from '../../src/reader/practice/skills.ts';
 import { listProjectFiles } from '../harness/project-files.ts';
+import { halveUnlessRelease } from '../harness/run-counts.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { book } from '../tui/headless-reader.ts';
 
@@ -52,7 +53,7 @@ describe.each(listProjectFiles(PROJECT_ROOT, 'chapters/practice').filter((name) 
     });
 
     it('contrasts each question with one that says what has changed', () => {
-      for (const question of seeds.slice(0, 8).map(draw)) {
+      for (const question of seeds.slice(0, halveUnlessRelease(8)).map(draw)) {
         const contrast = runToCompletion(question.contrast(openSession));
         if (question.exercise.kind === 'design') expect(textOf(contrast).answer).not.toBe(textOf(question).answer);
         if (question.hasLooseContrast !== true) expect(contrast.key).not.toBe(question.key);

@@ -10,7 +10,7 @@ import { EXPORT_FORMATS } from '../../src/frontends/export/formats.ts';
 import { loadExportInput } from '../../src/frontends/export/load-input.ts';
 import { renderStaticBook } from '../../src/frontends/export/static-book.ts';
 import { parse } from '../export/helpers.ts';
-import { propertyRuns } from '../harness/run-counts.ts';
+import { slowPropertyRuns } from '../harness/run-counts.ts';
 
 // The pieces below have slots. A slot's sign says which comments are valid there, and an empty slot leaves no trace.
 // `LISTED` marks the places whose comments export.md says that an export keeps; `SECRET` must be in no export.
@@ -221,7 +221,7 @@ it('exports a comment or note only from the listed places, and shows the same te
         expect(namesOf(chapter)).toEqual(namesOf(parse(marked, file)));
       }
     }),
-    propertyRuns(400),
+    slowPropertyRuns(400),
   );
 });
 
@@ -302,7 +302,7 @@ it('leaves out a note with arrows or backticks, or in the form of another tool, 
         expect(input.map(({ what }) => what).join()).toContain('readers would see');
       }
     }),
-    propertyRuns(2400),
+    slowPropertyRuns(2400),
   );
 });
 
@@ -351,6 +351,6 @@ it('exports every word of public text, or else lists its line as left out, or re
         for (const { what } of input) expect(what).toContain('`export` refuses the lesson');
       }
     }),
-    propertyRuns(800),
+    slowPropertyRuns(800),
   );
 });

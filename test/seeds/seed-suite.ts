@@ -3,15 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { replayTranscript } from '../../src/book/transcripts/replay.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { isReleaseRun, seedsFromCommands } from '../harness/run-counts.ts';
-import { listTranscripts, readProjectFile, runJobToCompletion } from '../harness/transcripts.ts';
-
-/**
- * Explanations and diagrams are slow and change no state, and hunts choose their own seeds. A cheap
- * command in their place preserves the numbering.
- */
-function stubExpensiveCommands(text: string): string {
-  return text.replace(/^> (why|diagram|history|hunt)\b.*$/gm, '> systems');
-}
+import { listTranscripts, readProjectFile, runJobToCompletion, stubExpensiveCommands } from '../harness/transcripts.ts';
 
 async function failuresWithSeed(path: string, text: string, seed: number): Promise<readonly string[]> {
   const result = await replayTranscript(text, path, {

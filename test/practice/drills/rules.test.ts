@@ -9,9 +9,10 @@ import { openSession } from '../../../src/commands/index.ts';
 import { runToCompletion } from '../../../src/core/run-to-completion.ts';
 import { renderExercise } from '../../../src/frontends/tui/views/exercise.ts';
 import { createRowRenderer } from '../../../src/frontends/tui/views/renderer.ts';
+import { halveUnlessRelease } from '../../harness/run-counts.ts';
 import { DEFINITIONS, permutations } from './definitions.ts';
 
-const SEEDS = Array.from({ length: 200 }, (_, seed) => seed);
+const SEEDS = Array.from({ length: halveUnlessRelease(200) }, (_, seed) => seed);
 
 /** Each question with its contrast. They need no session. */
 function drawAll(skill: string) {
@@ -82,7 +83,7 @@ describe.each(DRILLS.map(({ name }) => name))('the drill %s', (skill) => {
 
   it('fits one screen in ASCII, and keeps its figure beside the feedback', () => {
     const draw = createRowRenderer(74, { colour: false, ascii: true });
-    for (const [{ exercise, question }, other] of pairsOf(skill).slice(0, 60)) {
+    for (const [{ exercise, question }, other] of pairsOf(skill).slice(0, halveUnlessRelease(60))) {
       for (const state of [drillInteraction.initial, { answer: other.answer }]) {
         const rows = renderExercise(drillInteraction.view(exercise, state, 'keyboard'), '', 18, draw);
         expect(rows.length, rows.join('\n')).toBeLessThanOrEqual(18);

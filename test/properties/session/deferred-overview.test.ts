@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { openSession } from '../../../src/commands/index.ts';
 import type { Session } from '../../../src/session/session.ts';
-import { propertyRunsPerCase } from '../../harness/run-counts.ts';
+import { halveUnlessRelease, propertyRunsPerCase } from '../../harness/run-counts.ts';
 import { anyScript, executeLine, openSeededSession, supportsVerb } from '../../harness/session-scripts.ts';
 import { systems } from '../../harness/systems.ts';
 
@@ -32,7 +32,7 @@ it.each(systems)('a captured overview of $title stays as it was, in whatever ord
       for (const { captured, expected } of [...steps, ...steps.toReversed()])
         expect(JSON.stringify(captured)).toBe(expected);
     }),
-    propertyRunsPerCase(100, systems.length, 2),
+    propertyRunsPerCase(halveUnlessRelease(100), systems.length, 2),
   );
   expect(deferred).toBeGreaterThan(0);
 });

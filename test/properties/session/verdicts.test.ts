@@ -4,7 +4,7 @@ import { findModel, impliedModels } from '../../../src/checkers/index.ts';
 import { checkSessionHistorySync } from '../../../src/commands/check/session-history.ts';
 import { openSession } from '../../../src/commands/index.ts';
 import { isProblem } from '../../../src/core/problem.ts';
-import { propertyRuns } from '../../harness/run-counts.ts';
+import { slowPropertyRuns } from '../../harness/run-counts.ts';
 import { adaptToSystem, anySeed, executeVerbatim, formatReply } from '../../harness/session-scripts.ts';
 import { systems } from '../../harness/systems.ts';
 
@@ -151,7 +151,7 @@ describe('transactions after a setup', () => {
         expect(verdictOf(session, 'read-committed')).toBe(true);
         counts[['neither', 'snapshotOnly', 'serializable'][expected.filter(Boolean).length]]++;
       }),
-      propertyRuns(runs),
+      slowPropertyRuns(runs),
     );
     expect(Math.min(...Object.values(counts))).toBeGreaterThan(anyVariant === anyScene ? 5 : 0);
   });
@@ -174,7 +174,7 @@ describe('transactions after a setup', () => {
           }
         }
       }),
-      propertyRuns(1000),
+      slowPropertyRuns(1000),
     );
     expect(named.size).toBe(2);
   });
@@ -239,7 +239,7 @@ describe('reads and writes in a partition that follows a setup', () => {
         if (!expected[0]) violated.ownWrites++;
         if (!expected[1]) violated.monotonic++;
       }),
-      propertyRuns(2400),
+      slowPropertyRuns(2400),
     );
     expect(Math.min(...Object.values(violated))).toBeGreaterThan(5);
   });
@@ -283,7 +283,7 @@ describe('reads and writes under one leader, while a replica lacks the setup', (
         if (!expected[0]) violated.ownWrites++;
         if (!expected[1]) violated.monotonic++;
       }),
-      propertyRuns(1200),
+      slowPropertyRuns(1200),
     );
     expect(Math.min(...Object.values(violated))).toBeGreaterThan(5);
   });
@@ -345,7 +345,7 @@ describe('a random scene with faults', () => {
           for (const mark of marks) counts[mark]++;
           if (marks.length > 0) expect(verdictOf(session, 'linearizable'), cluster).not.toBe(true);
         }),
-        propertyRuns(100),
+        slowPropertyRuns(100),
       );
     }
     expect(Math.min(...Object.values(counts))).toBeGreaterThan(5);
@@ -382,7 +382,7 @@ describe('a random scene with faults', () => {
         }
         if (violated.has('read-your-writes')) violations++;
       }),
-      propertyRuns(800),
+      slowPropertyRuns(800),
     );
     expect(violations).toBeGreaterThan(10);
   });
@@ -418,7 +418,7 @@ describe('a random scene with faults', () => {
         for (const line of FORTY_WRITES) playOn(session, line);
         expect(badgeOf(session, 'check no-lost-write', 'no-lost-write')).toBe('violated');
       }),
-      propertyRuns(400),
+      slowPropertyRuns(400),
     );
     const badges = ['convergence valid', 'convergence not yet', 'no-lost-write not yet', 'no-lost-write violated'];
     expect([...seen]).toEqual(expect.arrayContaining(badges));
@@ -446,7 +446,7 @@ describe('a random scene with faults', () => {
         const judged = names.filter((name) => ending.length > 0 || findModel(name).eventual !== true);
         expect(judged.filter((name) => verdictOf(session, name) === false)).toEqual([]);
       }),
-      propertyRuns(100),
+      slowPropertyRuns(100),
     );
   });
 });

@@ -11,6 +11,7 @@ import { formatUseCommand } from '../../../src/session/script.ts';
 import type { Session } from '../../../src/session/session.ts';
 import type { ResultRecord } from '../../../src/view/view-model.ts';
 import { listProjectFiles } from '../../harness/project-files.ts';
+import { halveUnlessRelease } from '../../harness/run-counts.ts';
 import {
   anyForegroundOperation,
   anyScript,
@@ -122,7 +123,7 @@ describe('why names the causes of bad results', () => {
     for (const { name } of systems)
       for (const [seed, lines, last] of fc.sample(fc.tuple(anySeed, anyScript, anyForegroundOperation), {
         seed: 30,
-        numRuns: 8,
+        numRuns: halveUnlessRelease(8),
       })) {
         const session = openSeededSession(name, seed);
         for (const line of [...lines, last]) executeLine(session, line);
