@@ -36,6 +36,8 @@ function setFault(fault: DiskFault): void {
 }
 
 const faultEnv = (): Record<string, string> => ({
+  // On a pretended Windows, Node.js would put its cache into the working directory.
+  NODE_DISABLE_COMPILE_CACHE: '1',
   DISK_FAULT: join(home.path, 'fault'),
   NODE_OPTIONS: `--require ${JSON.stringify(join(PROJECT_ROOT, 'test/harness/failing-disk.cjs'))}`,
 });
