@@ -3,7 +3,7 @@ import { sampleOf } from '../harness/run-counts.ts';
 import { FLAWS, findWinningShortcuts, survey, typedExercises } from './attempts.ts';
 
 it.each(typedExercises)('answers every attempt near those of $name', (entry) => {
-  const rows = survey(entry, sampleOf);
+  const rows = survey(entry, (neighbours) => sampleOf(neighbours, 4));
   expect(rows.filter(({ isSolved }) => isSolved).length).toBeGreaterThan(1);
   expect(rows.filter(({ isSolved }) => !isSolved).length).toBeGreaterThan(1);
   const flaws = Object.entries(FLAWS).flatMap(([name, isFlawed]) =>

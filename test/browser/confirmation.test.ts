@@ -1,5 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../harness/run-counts.ts';
 import { seriousFindings } from './accessibility.ts';
 import { DESIGN_SCENE, exportChapter, openPage, SMALL_PHONE, waitUntilReady } from './harness.ts';
 
@@ -103,9 +104,7 @@ describe('on a touch screen', () => {
   });
 
   test.each([
-    ['it times out', 0.1],
-    ['it times out', 0.5],
-    ['it times out', 0.9],
+    ...sampleOf([0.1, 0.5, 0.9]).map((across) => ['it times out', across] as const),
     ['Show the answer', 0.5],
   ])('taps on one spot of "%s" (%d across) never reach Confirm, even after it scrolls in', async (name, across) => {
     const page = await openAt('guess', SMALL_PHONE);

@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process';
-import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
-import { expect, inject, onTestFinished } from 'vitest';
+import { expect, inject, onTestFinished, vi } from 'vitest';
 import { launchChromium } from '../harness/chromium.ts';
 import { sampleOf } from '../harness/run-counts.ts';
 
@@ -48,11 +48,10 @@ const exportedFileOf = (args: readonly string[]): string => `${pathFor(JSON.stri
 /** Runs `cap-tutor export ARGS`, unless an earlier test has, and returns the page's file URL. */
 export async function exportPage(...args: string[]): Promise<string> {
   const file = exportedFileOf(args);
-  if (!existsSync(file)) {
-    const temporary = `${pathFor(randomUUID())}.html`;
-    await promisify(execFile)(process.execPath, [CLI, 'export', ...args, '-o', temporary]);
-    renameSync(temporary, file);
-  }
+  // The worker that creates the folder exports the page. The program writes it whole, or not at all.
+  const isFirst = mkdirSync(`${file}.claim`, { recursive: true }) !== undefined;
+  if (isFirst) await promisify(execFile)(process.execPath, [CLI, 'export', ...args, '-o', file]);
+  else await vi.waitUntil(() => existsSync(file), { timeout: 300_000 });
   return pathToFileURL(file).href;
 }
 

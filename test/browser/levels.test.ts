@@ -1,6 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { sampleOf } from '../harness/run-counts.ts';
+import { isReleaseRun, sampleOf } from '../harness/run-counts.ts';
 import { seriousFindings } from './accessibility.ts';
 import {
   exportChapter,
@@ -16,7 +16,7 @@ import { SOLUTIONS } from './level-solutions.ts';
 
 const WIDE = { width: 1366, height: 768 };
 /** axe-core is slow, and the levels share their markup. */
-const AUDIT_EVERY = 3;
+const AUDIT_EVERY = isReleaseRun ? 3 : 8;
 
 const level = (title: string, value: string): string => `## ${title}
 

@@ -1,6 +1,7 @@
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { TRAVEL_MS } from '../../src/reader/playback/player.ts';
+import { sampleOf } from '../harness/run-counts.ts';
 import { seriousFindings } from './accessibility.ts';
 import { exportChapter, openPage, type PageOptions, PHONE, pickFromNodeMenu } from './harness.ts';
 
@@ -185,7 +186,7 @@ describe('the player', () => {
     await expect.poll(() => title.innerText()).toContain('elected');
   });
 
-  it.each(['light', 'dark'] as const)(
+  it.each(sampleOf(['dark', 'light'] as const))(
     'shows losses and changes without accessibility faults in the %s theme',
     async (colorScheme) => {
       const page = await openScript('use etcd;set x 1;settle;delay a b 20ms;partition c;set x 2;play', { colorScheme });

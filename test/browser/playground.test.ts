@@ -1,5 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
+import { sampleOf } from '../harness/run-counts.ts';
 import { seriousFindings } from './accessibility.ts';
 import { DESKTOP, exportPage, LAPTOP, openPage, PHONE, pickFromNodeMenu } from './harness.ts';
 
@@ -75,7 +76,7 @@ it.each([LAPTOP, PHONE])(
   },
 );
 
-it.each([LAPTOP, PHONE])('shows a short answer whole at $width px', async (viewport) => {
+it.each(sampleOf([LAPTOP, PHONE]))('shows a short answer whole at $width px', async (viewport) => {
   const page = await openScene('#pods', viewport);
   await run(page, 'wait 5s; get pods @cp2');
   const [log, entry] = [await page.getByRole('log').boundingBox(), await page.locator('.log-entry').boundingBox()];

@@ -65,16 +65,19 @@ it('fills the width beside a lesson, and moves no node for an answer, output or 
   }
 });
 
-it.each([PHONE, { width: 1366, height: 768 }])('shows long siblings in full at $width px', async (viewport) => {
-  const page = await openPage(`${await exportPage()}#6.3`, { viewport });
-  await page.locator('.choice, .next-step button').first().waitFor();
-  while ((await page.locator('.choice').count()) === 0) await page.locator('.next-step button').first().click();
-  await page.locator('.choice').last().click();
-  const lines = page.locator('.node-card:visible').first().locator('.node-line');
-  await expect.poll(() => lines.allTextContents()).toEqual(['cart = dinner, parking', 'cart | drink, parking']);
-  const faults = await findLayoutFaults(page, '.cluster-figure');
-  expect(faults.filter((fault) => fault.startsWith('cut off'))).toEqual([]);
-});
+it.each(sampleOf([PHONE, { width: 1366, height: 768 }]))(
+  'shows long siblings in full at $width px',
+  async (viewport) => {
+    const page = await openPage(`${await exportPage()}#6.3`, { viewport });
+    await page.locator('.choice, .next-step button').first().waitFor();
+    while ((await page.locator('.choice').count()) === 0) await page.locator('.next-step button').first().click();
+    await page.locator('.choice').last().click();
+    const lines = page.locator('.node-card:visible').first().locator('.node-line');
+    await expect.poll(() => lines.allTextContents()).toEqual(['cart = dinner, parking', 'cart | drink, parking']);
+    const faults = await findLayoutFaults(page, '.cluster-figure');
+    expect(faults.filter((fault) => fault.startsWith('cut off'))).toEqual([]);
+  },
+);
 
 describe('a replay', () => {
   it.each([
@@ -169,7 +172,7 @@ it('keeps working in a browser that refuses to change its history', async () => 
   expect(await page.getByRole('alert').count()).toBe(0);
 });
 
-it.each([PHONE, { width: 1366, height: 768 }])(
+it.each(sampleOf([PHONE, { width: 1366, height: 768 }]))(
   'names the sites and a cut between groups at $width px',
   async (viewport) => {
     const commands = encodeURIComponent('use etcd a b c d e net="a b | c d | e"; cut a b | c d');

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../harness/run-counts.ts';
 import { DESKTOP, exportChapter, exportPage, openPage } from './harness.ts';
 
 // Keys go to whatever has the focus. `fill()` would set the focus and the caret itself, and so hide these faults.
@@ -103,27 +104,31 @@ describe('at a question, outside the prompt', () => {
     await expect.poll(storedMark).toMatchObject({ state: 'solved', attempts: 1, hints: 0 });
   }
 
-  test.each([DESKTOP, { width: 700, height: 700 }])('words are refused at a width of $width', async (viewport) => {
-    const page = await openQuiz(viewport);
-    for (const keys of [
-      'set x 1\n',
-      'hint\nhint\n',
-      'set <Shift+X> 1\n',
-      'sett<Backspace> x 1\n',
-      'set x<ArrowLeft><Delete>y 1\n',
-      'option 1<Escape>',
-      'set x<ArrowLeft><ArrowRight> 1\n',
-      'hin<Tab>\n',
-      'x=1\n',
-      'w = 1\n',
-    ]) {
-      await send(page, keys);
-      expect(await page.locator('.choice:enabled').count(), keys).toBe(2);
-      expect(await page.locator('.sandbox textarea').inputValue(), keys).toBe('');
-      if (keys.endsWith('\n')) expect(await page.locator('.book-notice').innerText()).toContain('That line is ignored');
-    }
-    await expectAnswerToScore(page);
-  });
+  test.each(sampleOf([DESKTOP, { width: 700, height: 700 }]))(
+    'words are refused at a width of $width',
+    async (viewport) => {
+      const page = await openQuiz(viewport);
+      for (const keys of [
+        'set x 1\n',
+        'hint\nhint\n',
+        'set <Shift+X> 1\n',
+        'sett<Backspace> x 1\n',
+        'set x<ArrowLeft><Delete>y 1\n',
+        'option 1<Escape>',
+        'set x<ArrowLeft><ArrowRight> 1\n',
+        'hin<Tab>\n',
+        'x=1\n',
+        'w = 1\n',
+      ]) {
+        await send(page, keys);
+        expect(await page.locator('.choice:enabled').count(), keys).toBe(2);
+        expect(await page.locator('.sandbox textarea').inputValue(), keys).toBe('');
+        if (keys.endsWith('\n'))
+          expect(await page.locator('.book-notice').innerText()).toContain('That line is ignored');
+      }
+      await expectAnswerToScore(page);
+    },
+  );
 
   test('words do not press a focused choice', async () => {
     const page = await openQuiz();

@@ -7,6 +7,7 @@ import { foldDiagram } from '../../src/view/diagram/fold-repeats.ts';
 import type { DiagramData } from '../../src/view/diagram/steps.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
 import { scriptWithKeys } from '../harness/long-lesson.ts';
+import { sampleOf } from '../harness/run-counts.ts';
 import { keys, startCapTutor, TemporaryHome } from '../harness/terminal.ts';
 
 const workspace = new CliWorkspace();
@@ -91,19 +92,22 @@ it('accepts a long script that needs little memory', () => {
 /** The script is short, but the snapshot after each `settle` holds every key on every node. */
 const FILLS_WHEN_RUN = `use etcd nodes=5\n${Array.from({ length: 4000 }, (_, i) => `set k${i} v; settle\n`).join('')}`;
 
-it.each(['html', 'md', 'cast', 'svg'])('stops an export to .%s that fills the heap, and writes nothing', (format) => {
-  const result = workspace.run(
-    ['export', workspace.writeFile('keys.cap', FILLS_WHEN_RUN), '-o', `keys.${format}`],
-    '',
-    SMALL_HEAP,
-  );
-  expect(result).toMatchObject({
-    code: 2,
-    stdout: '',
-    stderr: expect.stringContaining('the memory limit of 100 MB is nearly reached'),
-  });
-  expect(existsSync(`${workspace.path}/keys.${format}`)).toBe(false);
-});
+it.each(sampleOf(['html', 'md', 'cast', 'svg']))(
+  'stops an export to .%s that fills the heap, and writes nothing',
+  (format) => {
+    const result = workspace.run(
+      ['export', workspace.writeFile('keys.cap', FILLS_WHEN_RUN), '-o', `keys.${format}`],
+      '',
+      SMALL_HEAP,
+    );
+    expect(result).toMatchObject({
+      code: 2,
+      stdout: '',
+      stderr: expect.stringContaining('the memory limit of 100 MB is nearly reached'),
+    });
+    expect(existsSync(`${workspace.path}/keys.${format}`)).toBe(false);
+  },
+);
 
 it('exports thousands of keys in a small heap', () => {
   const result = workspace.run(

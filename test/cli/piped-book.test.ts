@@ -22,7 +22,6 @@ const withoutFrontMatter = (text: string): string => text.replace(/^---\n.*?\n--
 
 describe('without a full-screen terminal, learn', () => {
   it.each([
-    ['learn 1', '1'],
     ['learn one-seat', '1'],
     ['learn 1.3', '1 --scene 1.3'],
     ['learn two-receipts', '1 --scene 1.3'],

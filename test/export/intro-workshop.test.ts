@@ -3,6 +3,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { EXPORT_FORMATS } from '../../src/frontends/export/formats.ts';
 import { loadExportInput } from '../../src/frontends/export/load-input.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
+import { sampleOf } from '../harness/run-counts.ts';
 import { readProjectFile } from '../harness/transcripts.ts';
 import { readerAt } from '../tui/headless-reader.ts';
 import { parse } from './helpers.ts';
@@ -21,7 +22,7 @@ function exportAs(extension, file, source = SOURCE) {
 
 // A recording has every screen of the presentation.
 describe.each(['.cast', '.md', '.html'])('the pictures of a %s file', (extension) => {
-  it.each(['cap-60.md', '02-cap-60.md'])("leave out only Raft's internals in %s", (file) => {
+  it.each(sampleOf(['02-cap-60.md', 'cap-60.md']))("leave out only Raft's internals in %s", (file) => {
     const text = exportAs(extension, file);
     expect(RAFT_INTERNALS.exec(text)?.[0]).toBeUndefined();
     for (const detail of [/follower/, /timestamp \d/, /version \[\(a,1\)\]/, /pre-vote/])

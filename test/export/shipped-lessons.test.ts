@@ -37,7 +37,7 @@ describe.each(workshopFiles)('%s', (file) => {
 });
 
 // Every format finds its failures by rendering the page, so a chapter needs that once. cli/backups.test.ts verifies the book's handout.
-describe.each(sampleOf(chapterFiles))('%s', (file) => {
+describe.each(sampleOf(chapterFiles, 6))('%s', (file) => {
   it('exports as .html without failures', () => expectExport(file, '.html'));
 
   it('has a recording and a picture', () => {

@@ -13,8 +13,9 @@ export function countFor(counts: { short: number; release: number; thorough: num
   return isReleaseRun ? counts.release : counts.short;
 }
 
-/** Every case in a release run, and otherwise every second one. */
-export const sampleOf = <T>(cases: readonly T[]): readonly T[] => cases.filter((_, i) => isReleaseRun || i % 2 === 0);
+/** Every case in a release run, and otherwise one in `every`. */
+export const sampleOf = <T>(cases: readonly T[], every = 2): readonly T[] =>
+  cases.filter((_, i) => isReleaseRun || i % every === 0);
 
 export const CONSECUTIVE_SEEDS: readonly number[] = Array.from(
   { length: countFor({ short: 2, release: 3, thorough: 20 }) },

@@ -88,7 +88,7 @@ describe.each(listLabs())('the lab $name', ({ name, starter, solution, hints }) 
     expect(hints).toHaveLength(name === 'raft' ? 5 : 3);
   });
 
-  it.each(sampleOf(readCorpus(name)))('grades $title', ({ title, isRight, source }) => {
+  it.each(sampleOf(readCorpus(name), 4))('grades $title', ({ title, isRight, source }) => {
     for (const seed of SEEDS)
       if (isRight) expect(grade(name, source, RUNS_OF_A_PASS, seed)).toMatchObject({ passed: true });
       else expect(expectShortFailure(name, source, seed, LONGER_SCRIPTS[title]).check).not.toBe('no errors');

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Claim } from '../../../src/why/text/claim.ts';
 import { memoize } from '../../harness/memoize.ts';
-import { isThoroughMode } from '../../harness/run-counts.ts';
+import { halveUnlessRelease, isThoroughMode } from '../../harness/run-counts.ts';
 import { anySeed } from '../../harness/session-scripts.ts';
 import { systems } from '../../harness/systems.ts';
 import { why } from '../why-text.ts';
@@ -45,7 +45,7 @@ describe('the claims of `why` and of the end of `play` in random scenes', () => 
 
 describe('the claims about writes of equal values', () => {
   it('are not contradicted in random scenes, where many sources are confirmed', () => {
-    const seeds = fc.sample(fc.noBias(anySeed), SCENES_PER_SYSTEM);
+    const seeds = fc.sample(fc.noBias(anySeed), halveUnlessRelease(SCENES_PER_SYSTEM));
     const claims = NAMES.filter((system) => system !== 'kubernetes').flatMap((system, i) =>
       seeds.flatMap((seed) => checkRandomIncident(system, seed + i, true)),
     );

@@ -17,7 +17,10 @@ function reportViolations(script: string): string | undefined {
 
 describe("a learner's first experiments", () => {
   it.each(systems.map(({ name }) => name))('have every property on %s', (system) => {
-    const scripts = sampleOf(listScripts(system).toSorted((first, second) => first.length - second.length));
+    const scripts = sampleOf(
+      listScripts(system).toSorted((first, second) => first.length - second.length),
+      4,
+    );
     expect(scripts).not.toHaveLength(0);
     const reports = scripts.flatMap((script) => reportViolations(script) ?? []);
     if (reports.length > 0)
