@@ -93,11 +93,11 @@ function* checkPeriods(
   options: CheckerOptions,
 ): Generator<CheckProgress, Verdict> {
   const { valid, order } = verdict;
-  if (valid === false || split === undefined || (order !== undefined && keepsPeriods(split, order))) return verdict;
+  if (valid === false || split === undefined) return verdict;
 
   const stricter = yield* model.check(split.recorded, options);
   if (stricter.valid === false) return citeAgreedValues(columns, split, stricter);
-  if (valid !== true) return verdict;
+  if (valid !== true || (order !== undefined && keepsPeriods(split, order))) return verdict;
   const { order: splitOrder, ...withoutOrder } = stricter;
   return splitOrder !== undefined && keepsPeriods(split, splitOrder) ? stricter : withoutOrder;
 }

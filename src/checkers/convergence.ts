@@ -34,7 +34,7 @@ import { keysWithStringAppends } from './shared/string-appends.ts';
 export const convergence: ConsistencyModel = {
   name: 'convergence',
   aliases: ['convergent', 'eventual'],
-  says: 'once writes stop, all processes read the same value, and it reflects the writes',
+  says: 'once writes stop, all replicas have the same value; in a file, the last reads must also reflect the writes',
   source:
     'Vogels, Eventually consistent, CACM 52(1), 2009; Shapiro, Preguica, Baquero & Zawirski, Conflict-free replicated data types, SSS 2011 (eventual delivery and convergence)',
   implies: [],

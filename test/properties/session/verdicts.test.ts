@@ -387,6 +387,22 @@ describe('a random scene with faults', () => {
     expect(violations).toBeGreaterThan(10);
   });
 
+  it('gives a model the same verdict whether it is named, and so shows an order, or not', () => {
+    let violations = 0;
+    fc.assert(
+      fc.property(anyWeakScene, ({ cluster, setup, lines, seed }) => {
+        const session = play(cluster, seed, [...setup, 'partition c', ...lines]);
+        for (const name of ['sequential', 'causal', 'causal-convergent', 'weak-causal', 'pram']) {
+          const [reply] = executeVerbatim(session, `check ${name}`);
+          expect(formatReply(reply).includes('✗ violated'), name).toBe(verdictOf(session, name) === false);
+        }
+        if (verdictOf(session, 'weak-causal') === false) violations++;
+      }),
+      slowPropertyRuns(800),
+    );
+    expect(violations).toBeGreaterThan(10);
+  });
+
   it('has one verdict on each eventual model, which agrees with the nodes and outlasts forty unrelated writes', () => {
     const badgeOf = (session, command, name) =>
       formatReply(executeVerbatim(session, command)[0])
