@@ -464,6 +464,17 @@ it.each([
 });
 
 it.each([
+  ['Text.\n\n---\n\n<!-- .slide: data-background="#fff"\n     data-visibility="hidden" -->\n\nSECRET', 5],
+  ['Text.\n\n<section id="exam"\n  data-visibility="hidden">\n\nSECRET', 3],
+  ['<div class="slides">\n    <section>Shown</section>\n\n    <section data-visibility="hidden">\n    SECRET', 4],
+  ['<div class="slides">\n\t<section>Shown</section>\n\n\t<section data-visibility="hidden">\n\tSECRET', 4],
+])('refuses a hidden slide whose tag is wrapped or indented, in %j', (text, line) => {
+  expect(linesFlagged(text).refusals).toEqual([line]);
+});
+
+it.each([
+  'Text.\n\n~~~html\n<section data-visibility="hidden">\n~~~',
+  '<section id="css">\nSet visibility=hidden on it.\n</section>',
   deckWith('hide: false'),
   '---\nhide: true\n---\n\n<!-- SECRET -->\n\n---\n\nText.',
   'Text.\n\n<!--\n---\nhide: true\n---\n\nSECRET\n-->',

@@ -70,7 +70,8 @@ function findTitleSlide({ frontMatter }: MarkdownDocument): readonly Omit<KeyBlo
 const HIDES_SLIDE =
   /^(?:(?:hide|hidden|disabled|exclude)[^\S\n]*:[^\S\n]*["']?(?:true|yes)|export:[^\S\n]*false)["']?[^\S\n]*(?:#.*)?$/gim;
 /** An attribute of Quarto's headings, and of reveal.js's `<!-- .slide: -->` and `<section>`. */
-const HIDING_ATTRIBUTE = /^(?:#+\s[^{\n]*\{|\.slide:| *<section\b)[^}>\n]*visibility *= *["']?hidden\b/gim;
+const HIDING_ATTRIBUTE =
+  /^(?:#+\s[^{\n]*\{[^}\n]*|(?:\.slide:|[^\S\n]*<section\b)[^>]*)visibility *= *["']?hidden\b/gim;
 const EMPTY_SLIDE = /^\s*(?:<!--(?:(?!-->).)*-->\s*)*(?:--- *\n|$)/s;
 
 /** remark also takes its settings from the top of a slide's text, and from a comment. */
@@ -80,9 +81,12 @@ function findHiddenSlides(document: MarkdownDocument): readonly { line: number }
   const settings = [{ line: 2, lastLine: frontMatter.length + 2 }, ...blocks]
     .map((at) => ({ ...at, text: lines.slice(at.line - 1, at.lastLine - 1).join('\n') }))
     .filter(({ text, lastLine }) => text.match(HIDES_SLIDE) && !EMPTY_SLIDE.test(lines.slice(lastLine).join('\n')));
-  const prose = segments.flatMap((at) =>
-    at.kind === 'fence' ? [] : at.tokens.flatMap(({ type, raw }) => (type === 'code' ? [] : { ...at, text: raw })),
+  const unfenced = segments.flatMap((at) =>
+    at.kind === 'fence' ? [] : at.tokens.map(({ type, raw }) => ({ ...at, type, text: raw })),
   );
+  const prose = unfenced.filter(({ type }) => type !== 'code');
+  // Markdown takes nested HTML for code if it is indented and follows a blank line.
+  const indented = unfenced.filter(({ type, text }) => type === 'code' && /^(?: {4}|\t)/.test(text));
   const hasSlides = lines.slice(frontMatterLength(lines)).some((line) => line.trimEnd() === '---');
   const slideTops = hasSlides ? prose : prose.slice(0, 1).filter(({ text }) => /^exclude\b/im.test(text));
   const find = (
@@ -94,6 +98,6 @@ function findHiddenSlides(document: MarkdownDocument): readonly { line: number }
     );
   return [
     ...find(HIDES_SLIDE, [...settings, ...slideTops, ...comments.filter(({ text }) => /^exclude:.*$/.test(text))]),
-    ...find(HIDING_ATTRIBUTE, [...prose, ...comments.filter(({ text }) => text.startsWith('.slide:'))]),
+    ...find(HIDING_ATTRIBUTE, [...prose, ...indented, ...comments.filter(({ text }) => text.startsWith('.slide:'))]),
   ];
 }
