@@ -76,6 +76,12 @@ it("MySQL's lock wait timeout mentions the background", () => {
   expect(why('mysql; ana: begin; ana: cas k none a; bo: cas k none b')).toContain(FOREGROUND);
 });
 
+it.each(['pause ana 5m', 'partition ana'])('a holder is not said to go on after %s', (fault) => {
+  const held = `mysql; ana: begin; ana: set k 1; ${fault}`;
+  expect(why(`${held}; bo: set k 2`)).not.toContain(FOREGROUND);
+  expect(why(`${held}; bo: set k 2 & wait 1s`)).not.toContain(CONTINUES);
+});
+
 it('an insert waits for a gap, and an update for a row', () => {
   expect(why('mysql; begin; read k for=update; bo: set z 1 & wait 1s')).toContain('the gap in which z belongs');
   expect(why('mysql; set k 1; begin; read k for=update; bo: set k 2 & wait 1s')).toContain('for k, locked by you');
@@ -124,6 +130,11 @@ it('a Redis key that expires as the delete arrives is not called unexpired', () 
 
 it('the release of an ephemeral znode is not repeated', () => {
   expect(why('zookeeper; ana@a: create j ana ephemeral=true; crash a; ana@a: delete j')).not.toContain(REMEDY);
+});
+
+it("a ZooKeeper lock's delete is not repeated, but its unlock is", () => {
+  expect(why('zookeeper; ana: lock j; partition ana; bo: lock j; ana: delete j')).not.toContain(REMEDY);
+  expect(why('zookeeper; ana: lock j; partition ana; ana: unlock j')).toContain('heal; ana: unlock j');
 });
 
 it.each([

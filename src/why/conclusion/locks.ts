@@ -1,8 +1,14 @@
-import type { OpId } from '../../core/ids.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
 import { TRACE_INVOKED } from '../../sim/trace.ts';
 import { sourcesOf } from '../facts/reading.ts';
 import { findDiscardReasons } from '../facts/replication.ts';
-import { findLockWait, findUnfinishedOperation } from '../facts/waits.ts';
+import {
+  findFaultsBetween,
+  findLocalWait,
+  findLockWait,
+  findUnfinishedOperation,
+  periodBetween,
+} from '../facts/waits.ts';
 import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause } from '../text/clause.ts';
@@ -16,27 +22,32 @@ import { findLockHolders } from './other-operations.ts';
 const clientOf = ({ index }: IndexedRun, op: OpId): number =>
   index.trace.machine(index.lastRowOfKind(op, TRACE_INVOKED));
 
+/** True if, at `row`, the holder of the lock that `op` waits for is another client, which nothing keeps from its server. */
+function isFreeToGoOn(run: IndexedRun, op: OpId, holder: MachineId, row: number): boolean {
+  if (holder === clientOf(run, op) || findUnfinishedOperation(run, holder, row) !== undefined) return false;
+  const server = findLocalWait(run, op)?.proc;
+  return server !== undefined && findFaultsBetween(run, server, holder, periodBetween(run, row, row), op).length === 0;
+}
+
 /** For a pending statement: how its wait ends, if the lock's holder is another client that is free to go on. */
 export function describeLockRelease({ whole }: IndexedRun, op: OpId): readonly Clause[] {
   if (findLockWait(whole, op)?.isOver !== false) return [];
   const holder = whole.context.facts.blockedOps?.get(op);
-  if (holder === undefined || holder === clientOf(whole, op)) return [];
-  if (findUnfinishedOperation(whole, holder, whole.index.lastRow) !== undefined) return [];
-  return [
-    clause("the statement continues when the lock's holder commits or rolls back, and `wait` then shows its result"),
-  ];
+  if (holder === undefined || !isFreeToGoOn(whole, op, holder, whole.index.lastRow)) return [];
+  const template =
+    "the statement continues when the lock's holder commits or rolls back, and {wait:code} then shows its result";
+  return [clause(template, { wait: 'wait' })];
 }
 
 /** For a statement that timed out in the foreground, so that the user could not tell the lock's idle holder to finish. */
 export function describeForegroundWait(run: IndexedRun, input: OperationToExplain): readonly Clause[] {
   const { op, returnUs, facts } = input;
   const [holder] = findLockHolders(run, op);
-  if (holder === undefined || holder === clientOf(run, op)) return [];
+  if (holder === undefined || !isFreeToGoOn(run, op, holder, run.index.lastRowOfKind(op, TRACE_INVOKED))) return [];
   if (returnUs === undefined || returnUs > facts.after.atUs || !isSlowOperation(input)) return [];
-  if (findUnfinishedOperation(run, holder, run.index.lastRowOfKind(op, TRACE_INVOKED)) !== undefined) return [];
   const template =
-    'no other command could run meanwhile; with `&` after the statement, {holder:node} could have gone on';
-  return [clause(template, { holder })];
+    'no other command could run meanwhile; with {ampersand:code} after the statement, {holder:node} could have gone on';
+  return [clause(template, { holder, ampersand: '&' })];
 }
 
 /** For a `cas` that found a lock taken for good, although it or an earlier write to its key asked for a TTL. */
