@@ -170,7 +170,7 @@ function findFinalViolation(trial: Trial, verdict: Verdict, operations: readonly
 
   const writes = missed.map(({ row }) => operations[row] as Operation);
   const state = trial.replayFollowing(new Set(writes.map(({ key }) => key)));
-  return missed[writes.findIndex((write) => isBeyondRecovery(state, write))]?.finding;
+  return missed.find((each) => isBeyondRecovery(state, each, operations))?.finding;
 }
 
 /**

@@ -27,13 +27,23 @@ export function isLeftBehind(state: SessionState, write: FollowedWrite): boolean
   return leaders.length > 0 && leaders.every((node) => copyOn(state, write, node) === undefined);
 }
 
-/** True if no wait or repair will bring a followed write back: it is lost, or a failover has left it behind. */
-export function isBeyondRecovery(state: SessionState, { id }: Operation): boolean {
-  const write = state.followedWrites.find(({ operation }) => operation.id === id);
+/** A write that the last reads miss, and the operations that show it. Both are rows of a history. */
+interface Miss {
+  readonly row: number;
+  readonly finding: { readonly witness?: readonly number[] };
+}
+
+/** True if no wait will bring a missed write back: it is lost, or a failover has left it behind. */
+export function isBeyondRecovery(state: SessionState, missed: Miss, operations: readonly Operation[]): boolean {
+  const write = state.followedWrites.find(({ operation }) => operation.id === operations[missed.row]?.id);
   if (write === undefined) return false;
   if (isLostWrite(state, write)) return true;
-  // While the promoted node is down, the only leader may be the one that it has replaced.
+
   const promoted = observePromotions(state).promoted.at(-1);
-  const isOnPromotedNode = promoted !== undefined && copyOn(state, write, promoted) !== undefined;
-  return !isOnPromotedNode && isLeftBehind(state, write);
+  // While the promoted node is down, the only leader may be the one that it has replaced.
+  if (promoted !== undefined && copyOn(state, write, promoted) !== undefined) return false;
+  // A replaced leader that still runs will not pass the write on to the promoted node.
+  const isReadOnPromoted = (row: number): boolean =>
+    operations[row]?.effect === 'read' && operations[row].node === promoted;
+  return missed.finding.witness?.some(isReadOnPromoted) === true || isLeftBehind(state, write);
 }

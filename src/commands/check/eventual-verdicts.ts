@@ -6,6 +6,7 @@ import type { CommandContext } from '../../session/command.ts';
 import { compareReplicas, visibleValues } from '../../session/compare-replicas.ts';
 import { replayFollowing } from '../../session/find-fates.ts';
 import { isBeyondRecovery, leaderTermOf } from '../../session/leaders.ts';
+import { observePromotions } from '../../session/promotions.ts';
 import type { SessionState } from '../../session/state.ts';
 import { canFollowWrites } from '../../session/write-fate.ts';
 import { displayValue } from '../../view/operation-result.ts';
@@ -52,17 +53,18 @@ export function* judgeMissedWrites(
   const needsReplay = context.state.hasForgottenWrites && writes.length > 0;
   const state = needsReplay ? yield* replayFollowing(context.session, writes, context) : context.state;
 
-  const lost = doubtful.filter((each) => isBeyondRecovery(state, writeOf(each)));
+  const lost = doubtful.filter((each) => isBeyondRecovery(state, each, operations));
   if (lost.length === missed.length) return verdict;
   // The measurements would count writes as lost that a later read may still return.
   const { figures: _, ...unmeasured } = verdict;
   return lost[0]?.finding ?? { ...unmeasured, isOpen: true };
 }
 
-/** Returns a test of whether a running node that takes writes has a write's value. That spares most replays. */
+/** Returns a test of whether a running leader, and not a replaced one, has a write's value. That spares most replays. */
 function createServedCheck(state: SessionState): (write: Operation) => boolean {
   const { servers, system, world } = state;
-  const stores = [...servers.keys()]
+  const promoted = observePromotions(state).promoted.at(-1);
+  const stores = (promoted === undefined ? [...servers.keys()] : [promoted])
     .filter((node) => world.machines[node]?.up === true && (!system.hasLeader || leaderTermOf(state, node) > 0))
     .map((node) => visibleValues(inspectNode(state, node)));
   return ({ key, value }) => value !== null && stores.some((values) => contains(values.get(key) ?? null, value));
