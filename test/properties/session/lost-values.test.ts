@@ -6,7 +6,7 @@ import { isOverwrite } from '../../../src/history/missing-updates.ts';
 import type { Session } from '../../../src/session/session.ts';
 import { isConverged, type NodeOverview } from '../../../src/view/view-model.ts';
 import { memoize } from '../../harness/memoize.ts';
-import { countFor } from '../../harness/run-counts.ts';
+import { isThoroughMode } from '../../harness/run-counts.ts';
 import { anySeed, executeVerbatim, formatReply } from '../../harness/session-scripts.ts';
 import { systems } from '../../harness/systems.ts';
 import { elementsOf } from '../../why/claims/observed-copies.ts';
@@ -14,7 +14,7 @@ import { type IncidentStep, runIncident, runRandomIncident, runScript } from '..
 import { replayOf } from '../../why/claims/replay.ts';
 import { fillPlaceholders, type Incident, profileOf } from '../../why/scenes/incidents.ts';
 
-const SCENES_PER_SYSTEM = countFor({ short: 6, release: 9, thorough: 60 });
+const SCENES_PER_SYSTEM = isThoroughMode ? 60 : 9;
 const NAMES = systems.map(({ name }) => name);
 
 interface Mark {
