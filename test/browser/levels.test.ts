@@ -196,6 +196,8 @@ it('says that a level was solved before, goes on with one tap, and lets it be pl
   const page = await openPage(url, SMALL_PHONE);
   async function visit(scene: string): Promise<void> {
     await page.goto(`${url}#${scene}`);
+    // An immediate reload can overtake the change of the fragment.
+    await title(page, new RegExp(scene, 'i')).waitFor();
     await page.reload();
     await waitUntilReady(page);
   }
