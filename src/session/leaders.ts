@@ -7,6 +7,15 @@ import { copyOn, isLostWrite, replicasOf } from './write-fate.ts';
 
 // Which nodes lead now, and which writes they go on without.
 
+export function listRunningServers({ servers, world }: SessionState): readonly MachineId[] {
+  return [...servers.keys()].filter((node) => world.machines[node]?.up === true);
+}
+
+export function listRunningReplicas(state: SessionState, key: string): readonly MachineId[] {
+  const replicas = replicasOf(state, key);
+  return listRunningServers(state).filter((node) => replicas.includes(node));
+}
+
 /** Zero if the node does not believe that it is the leader. */
 export function leaderTermOf(state: SessionState, node: MachineId): number {
   return state.system.hasLeader ? (inspectNode(state, node).leaderTerm ?? 0) : 0;
@@ -14,11 +23,7 @@ export function leaderTermOf(state: SessionState, node: MachineId): number {
 
 /** The running leaders of a key. */
 export function listLeadersOf(state: SessionState, key: string): readonly MachineId[] {
-  const { servers, world } = state;
-  const replicas = replicasOf(state, key);
-  return [...servers.keys()].filter(
-    (node) => world.machines[node]?.up === true && replicas.includes(node) && leaderTermOf(state, node) > 0,
-  );
+  return listRunningReplicas(state, key).filter((node) => leaderTermOf(state, node) > 0);
 }
 
 /** True if the cluster goes on without a write, even if a crashed or partitioned node still has it. */

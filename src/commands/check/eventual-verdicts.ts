@@ -21,6 +21,8 @@ export interface RunVerdict extends Verdict {
   readonly isOpen?: true;
 }
 
+export const isFinalViolation = ({ valid, isOpen }: RunVerdict): boolean => valid === false && isOpen !== true;
+
 export function judgeConvergence(state: SessionState): RunVerdict {
   const comparison = compareReplicas(state);
   if (comparison.kind === 'incomparable') return { valid: 'undecided', reason: comparison.reason };

@@ -1,19 +1,14 @@
 import type { MachineId } from '../../core/ids.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { SessionInternals } from '../../session/command.ts';
-import { leaderTermOf, listLeadersOf } from '../../session/leaders.ts';
+import { leaderTermOf, listLeadersOf, listRunningReplicas, listRunningServers } from '../../session/leaders.ts';
 import { observePromotions } from '../../session/promotions.ts';
 import type { SessionState } from '../../session/state.ts';
-import { replicasOf } from '../../session/write-fate.ts';
 import { parseCommands } from './edit-statement.ts';
 
 // Who leads a cluster, and which leaders an operator has replaced. Where failover is manual, as in PostgreSQL, nothing
 // tells the other nodes of a promotion. After `promote b`, b is the *promoted* node. The *replaced* leader, a, still takes
 // writes, and c is a *stray*, which still replicates from a until `follow c b` *reattaches* it.
-
-export function listRunningServers({ servers, world }: SessionState): readonly MachineId[] {
-  return [...servers.keys()].filter((node) => world.machines[node]?.up === true);
-}
 
 /** The command that promotes a node. Undefined if failover is automatic. */
 export function promotionOf({ system, world }: SessionState, node: string): string | undefined {
@@ -64,11 +59,6 @@ export function listFollowers(state: SessionState, leader: MachineId): readonly 
     .filter((machine) => machine.up && machine.self !== leader)
     .filter((machine) => state.system.leaderProbe?.upstream?.(machine)?.source === leader)
     .map(({ self }) => self);
-}
-
-function listRunningReplicas(state: SessionState, key: string): readonly MachineId[] {
-  const replicas = replicasOf(state, key);
-  return listRunningServers(state).filter((node) => replicas.includes(node));
 }
 
 /** True if a running replica of the key leads, and another does not follow it. */

@@ -1,7 +1,7 @@
 import { unreachable } from '../../core/unreachable.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { SessionInternals } from '../../session/command.ts';
-import { leaderTermOf } from '../../session/leaders.ts';
+import { leaderTermOf, listRunningServers } from '../../session/leaders.ts';
 import type { SessionState } from '../../session/state.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { ServerStates } from '../../systems/index.ts';
@@ -12,7 +12,6 @@ import {
   findCurrentLeader,
   findPromoted,
   listReplacedLeaders,
-  listRunningServers,
   reattach,
   reattachStrays,
 } from './manual-failover.ts';
